@@ -54,3 +54,61 @@
     - wait: $trip
       expect: { state: cancelled, cleanUp: { state: finished } }
     - ran: [book, undo]
+
+- name: patched is false for a job whose old step has failed, because that step may have done its work
+  actions:
+    - submit:
+        script:
+          - step: reserve
+          - { deployed: v2, do: [{ patched: tax }] }
+          - { step: charge, tries: [{ fail: no answer }] }
+      as: job
+    - wait: $job
+      expect: { state: failed }
+    - resume: v2
+    - retry: $job
+    - wait: $job
+      expect: { result: [reserve, [old], charge] }
+
+- name: patched is true for a job whose failed step comes before it
+  actions:
+    - submit:
+        script:
+          - { step: reserve, tries: [{ fail: no answer }] }
+          - { deployed: v2, do: [{ patched: tax }] }
+      as: job
+    - wait: $job
+      expect: { state: failed }
+    - resume: v2
+    - retry: $job
+    - wait: $job
+      expect: { result: [reserve, [new]] }
+
+- name: patched is false for a job that was stopped inside its old step
+  actions:
+    - submit:
+        script:
+          - step: reserve
+          - { deployed: v2, do: [{ patched: tax }] }
+          - { step: charge, tries: [{ pause: bank }] }
+      as: job
+    - untilRan: { bank: 1 }
+    - cancel: $job
+    - wait: $job
+    - resume: v2
+    - retry: $job
+    - wait: $job
+      expect: { result: [reserve, [old], charge] }
+
+- name: a retry that starts a job afresh lets it take the new path after all
+  actions:
+    - submit:
+        script:
+          - { deployed: v2, do: [{ patched: tax }] }
+          - { step: charge, tries: [{ fail: no answer }] }
+      as: job
+    - wait: $job
+    - resume: v2
+    - { retry: $job, with: { fresh: true } }
+    - wait: $job
+      expect: { result: [[new], charge] }

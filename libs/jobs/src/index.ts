@@ -331,7 +331,7 @@ export type {
   WorkerState,
 } from './model/records/workers/worker.js';
 export { isSchedulable } from './model/records/workers/worker.js';
-export { needsAttention } from './model/records/jobs/needs-attention.js';
+export { isHeldByPatch, needsAttention } from './model/records/jobs/needs-attention.js';
 export { listOrder, matchesFilter, scheduleIdOf } from './model/records/jobs/job-filter.js';
 export type { ReviewIncidents } from './model/commands/notification-commands.js';
 export { incidentDueMs, isRecovering } from './services/notifications/incidents.js';

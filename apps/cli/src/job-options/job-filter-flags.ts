@@ -44,7 +44,7 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
     .option('--awaiting-signal', 'select only the steps and jobs that are waiting for a signal')
     .option(
       '--needs-attention',
-      'only jobs whose clean-up is held up or did not finish, or that succeeded and left messages for their unique key unread',
+      'only jobs whose clean-up is held up or did not finish, that a patch holds back, or that succeeded and left messages for their unique key unread',
     )
     .option(
       '--since <time>',

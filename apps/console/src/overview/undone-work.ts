@@ -24,7 +24,7 @@ export interface UndoneWork {
   readonly hasMore: boolean;
 }
 
-/** Finds the clean-ups that are held up, and the jobs that have recently left a clean-up, a handler or messages behind. */
+/** Finds the jobs that are held up, and the jobs that have recently left a clean-up, a handler or messages behind. */
 export async function readUndoneWork(stop: AbortSignal): Promise<UndoneWork> {
   const [heldUp, finished] = await Promise.all([read<JobList>(HELD_UP_PATH, stop), read<JobList>(FINISHED_PATH, stop)]);
   const explained = await Promise.all(heldUp.jobs.map((job) => describeHeldUp(job, stop)));
@@ -39,7 +39,7 @@ export async function readUndoneWork(stop: AbortSignal): Promise<UndoneWork> {
 async function describeHeldUp(job: Job, stop: AbortSignal): Promise<UndoneJob | undefined> {
   const explanation = await read<Explanation>(path`/v1/jobs/${job.jobId}/explain`, stop).catch(ignoreRefusal);
   const reason = explanation?.hindrances[0];
-  return reason && { job, kind: 'heldUp', text: `can’t clean up: ${reason.message}` };
+  return reason && { job, kind: 'heldUp', text: `can’t ${job.cleanUp ? 'clean up' : 'go on'}: ${reason.message}` };
 }
 
 function describeFinished(job: Job): UndoneJob {

@@ -14,6 +14,8 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
   const { outcome, retryAdvice, suspendedOn, restart, ...rest } = end;
   const hasSucceeded = outcome === 'ATTEMPT_STATE_SUCCEEDED';
   Object.assign(attempt, rest, { state: outcome });
+  if (mayHaveLostStep(end)) journal.mayHaveUnrecordedStep = true;
+  else if (suspendedOn !== undefined) journal.mayHaveUnrecordedStep = false;
   if (job.cleanUp && !hasSucceeded) {
     if (!isCleaningUp(found)) return 'JOB_STATE_CANCELLED';
     if (!found.attemptCleansUp)
@@ -21,8 +23,10 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
   }
   const isConsumerReturn = hasSucceeded && competesForKey(spec) && !job.cancelRequested && !job.cleanUp;
   const reopened = isConsumerReturn ? reopenLastReceive(journal) : undefined;
-  if (reopened !== undefined)
+  if (reopened !== undefined) {
     Object.assign(attempt, suspensionOutcome(reopened), { result: Buffer.alloc(0), resultRef: null });
+    journal.pendingPatches.clear();
+  }
   if (restart) Object.assign(attempt, restartOutcome(journal.restarts));
   if (end.snoozeMs !== undefined) Object.assign(attempt, snoozeOutcome(spec, found.snoozes++));
   if (suspendedOn !== undefined) Object.assign(attempt, suspensionOutcome(suspendedOn));
@@ -47,6 +51,11 @@ export function recordedOutcome({ job }: TestJob, attempt: WireAttemptInput): Wi
     finalState: hasEnded ? job.state : 'JOB_STATE_UNSPECIFIED',
     finishedAtMs: String(hasEnded ? job.finishedAtMs : attempt.finishedAtMs),
   } as WireRecordedOutcome;
+}
+
+/** Whether an attempt was cut short, or couldn't store a step's result. */
+function mayHaveLostStep({ outcome, errorType }: WireAttemptEndInput): boolean {
+  return outcome === 'ATTEMPT_STATE_FAILED' ? errorType === 'DurableStepError' : outcome !== 'ATTEMPT_STATE_SUCCEEDED';
 }
 
 function restartJob(found: TestJob, restart: WireAttemptEndInput['restart']): void {

@@ -542,6 +542,8 @@ export class TestJobs {
       notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
       journalVersion: 3,
       patches: Object.fromEntries(journal.patches),
+      pendingPatches: [...journal.pendingPatches],
+      mayHaveUnrecordedStep: journal.mayHaveUnrecordedStep,
       publishedPosition: journal.publishedPosition,
       values: true,
       inlineResultMaxBytes: inlineResultLimit(found),

@@ -233,6 +233,8 @@ export interface JournalSupport {
   readonly version: 1 | 2 | 3;
   /** Whether the cluster's feature level lets a job clean up after its final timeout. */
   readonly cleansUpAfterTimeout?: boolean | undefined;
+  /** Whether an earlier attempt may have run a step after the journal's last entry. */
+  readonly mayHaveUnrecordedStep?: boolean | undefined;
   /** The cluster's time, from which the worker computes the rest of a step's back-off. */
   readonly nowMs: number;
 }
@@ -273,10 +275,12 @@ export function assignmentToWire(
   if (acceptsRetryAdvice) wire.acceptsRetryAdvice = true;
   if (journals !== undefined) {
     wire.journalScope = journals.scope;
+    if (journals.mayHaveUnrecordedStep) wire.mayHaveUnrecordedStep = true;
     if (assigned.journal !== undefined) wire.journal = replayedEntriesToWire(assigned.journal);
   }
   if (journals?.version === 3 && assigned.journal !== undefined) {
     wire.patches = patchesToWire(assigned.journal);
+    wire.pendingPatches = assigned.journal.patches?.filter(({ isPending }) => isPending).map(({ name }) => name);
     wire.publishedPosition = assigned.journal.published?.position;
   }
   if (journals !== undefined && journals.version >= 2) {

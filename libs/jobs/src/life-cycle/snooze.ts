@@ -1,8 +1,9 @@
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
-import { PENDING_RUNS_LEVEL } from '../model/records/feature-levels.js';
+import { PENDING_PATCHES_LEVEL, PENDING_RUNS_LEVEL } from '../model/records/feature-levels.js';
 import { timeoutText } from '../model/records/jobs/timeout-text.js';
 import type { AttemptEnd } from '../model/records/jobs/job.js';
+import { HELD_BY_PATCH } from '../model/records/jobs/needs-attention.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { mustAttemptStop } from '../model/records/jobs/phase.js';
 import { waitUntil } from './begin-wait.js';
@@ -40,6 +41,9 @@ export function snoozeAttempt(
   if (refusal !== undefined) {
     const failure = { ...end, outcome: 'failed', errorType: 'SnoozeRefused', message: refusal } as const;
     return finishAttempt(state, entry, job, failure, finishedAtMs);
+  }
+  if (errorType === HELD_BY_PATCH && state.featureLevel >= PENDING_PATCHES_LEVEL) {
+    return beginSnooze(state, entry, job, request, finishedAtMs ?? entry.timeMs);
   }
 
   // Older clients show the state `snoozed` as `unknown`, so the message says what happened.

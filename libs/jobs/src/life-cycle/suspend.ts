@@ -3,7 +3,7 @@ import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { AttemptEnd, RetryAdvice } from '../model/records/jobs/job.js';
-import { findEntry, SUSPENSION_REASONS, withEntry } from '../model/records/journals/journal.js';
+import { findEntry, SUSPENSION_REASONS, withEntry, withoutPendingPatches } from '../model/records/journals/journal.js';
 import type { Journal, JournalEntry } from '../model/records/journals/journal.js';
 import { hasMessageFor } from '../model/records/journals/mailbox.js';
 import type { WaitReason } from '../model/records/jobs/wait-reasons.js';
@@ -116,6 +116,7 @@ export function receiveAgain(
   const message = `continues at "${receive.name}", because a message came while the handler was returning`;
   closeActiveAttempt(state, entry, job, { ...end, outcome: 'snoozed', message, result: '' }, finishedAtMs);
   job.snoozedAttempts += 1;
-  replaceJournal(state, job, withEntry(job.journal, { ...receive, state: 'waiting' }));
+  // The message's steps come before any call of `patched` that has followed the empty `receive`.
+  replaceJournal(state, job, withoutPendingPatches(withEntry(job.journal, { ...receive, state: 'waiting' })));
   resumeJob(state, entry, job);
 }

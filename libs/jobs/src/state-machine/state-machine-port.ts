@@ -187,6 +187,8 @@ export interface JobsView {
   partInput(part: ChildPlace): PartInput;
   /** Returns the text from which the keys of an unfinished handler job's steps derive. */
   journalScope(job: ScopedJob): string;
+  /** Whether an earlier attempt may have run a step after the last outcome that the job's journal has recorded. */
+  mayHaveUnrecordedStep(active: ActiveAttempt): boolean;
   /** Whether the call that has created this job is not over, so that its caller would get the outcome of a retry. */
   isInOpenCall(jobId: JobId, calledBy: CalledBy): boolean;
   /** Returns how many bytes of a job's result its workflow or caller keeps inline, or undefined if it sets no limit. */

@@ -15,6 +15,7 @@ import { inlineResultShare } from './inline-result-share.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
 import { partInput } from '../features/workflows/child-input.js';
 import type { PartInput } from '../features/workflows/child-input.js';
+import { mayHaveUnrecordedStep } from '../features/durable-steps/unrecorded-steps.js';
 import { journalScopeOf } from '../life-cycle/journal-scope.js';
 import type { ScopedJob } from '../life-cycle/journal-scope.js';
 import type { ChildPlace } from '../model/records/workflows/workflow.js';
@@ -458,6 +459,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   journalScope(job: ScopedJob): string {
     return journalScopeOf(this.state.parents, job);
+  }
+
+  mayHaveUnrecordedStep(active: ActiveAttempt): boolean {
+    return mayHaveUnrecordedStep(this.state, active);
   }
 
   inlineResultShare(place: ChildPlace | CalledBy): number | undefined {

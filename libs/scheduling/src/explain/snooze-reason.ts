@@ -1,4 +1,4 @@
-import { timeoutText } from '@synod/jobs';
+import { isHeldByPatch, timeoutText } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
@@ -8,8 +8,10 @@ export function snoozeReason(job: JobRecord): PendingReason {
 }
 
 /** The text stays the same from check to check, because commands that wait print every new text. */
-function messageOf({ spec: { poll, task }, attempts }: JobRecord): string {
-  const answer = attempts.at(-1)?.end?.message ?? '';
+function messageOf(job: JobRecord): string {
+  const { poll, task } = job.spec;
+  const answer = job.attempts.at(-1)?.end?.message ?? '';
+  if (isHeldByPatch(job)) return `a patch holds it back: ${answer}`;
   // A request that polls may also have been snoozed by its server.
   if (poll !== undefined && answer.startsWith('not yet')) {
     const rule = `it polls every ${timeoutText(poll.everyMs)}, for up to ${timeoutText(poll.timeoutMs)}`;

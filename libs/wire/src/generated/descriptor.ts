@@ -6975,6 +6975,11 @@ const schema: unknown = {
                     "recallable"
                   ]
                 },
+                "_mayHaveUnrecordedStep": {
+                  "oneof": [
+                    "mayHaveUnrecordedStep"
+                  ]
+                },
                 "_assignedAtMs": {
                   "oneof": [
                     "assignedAtMs"
@@ -7080,6 +7085,18 @@ const schema: unknown = {
                   "keyType": "string",
                   "type": "bool",
                   "id": 490
+                },
+                "pendingPatches": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 510
+                },
+                "mayHaveUnrecordedStep": {
+                  "type": "bool",
+                  "id": 511,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 },
                 "publishedPosition": {
                   "type": "uint64",

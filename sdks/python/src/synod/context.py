@@ -380,7 +380,7 @@ class Context:
     def patched(self, name: str) -> bool:
         """Whether this job takes the new code of the change `name`. The answer is stored, and stays the same.
 
-        It is False for a job that has passed this place before the call was added. Call it outside parallel branches.
+        It is False for a job that may have passed this place under older code. Call it outside parallel branches.
         """
         is_patched: bool = self._perform("patched", name)
         return is_patched

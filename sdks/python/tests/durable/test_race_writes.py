@@ -152,7 +152,7 @@ def test_a_wait_lets_parallel_starts_and_their_branches_go_first(caplog: pytest.
     assert caplog.text == ""
 
 
-def test_a_failed_winner_counts_as_caught_at_the_next_step_but_not_at_a_patch() -> None:
+def test_a_failed_winner_counts_as_caught_at_the_next_step_and_a_patch_is_stored_after_that() -> None:
     def handler(context: synod.Context) -> None:
         first = context.select("first", calls=[context.start("call", JOB)])
         assert first.kind == "call"
@@ -163,7 +163,7 @@ def test_a_failed_winner_counts_as_caught_at_the_next_step_but_not_at_a_patch() 
 
     store = RecordingStore(FAILED_CALL)
     store.run(handler)
-    assert store.log == ["PatchWrite new", "CaughtWrite first", "StepWrite step"]
+    assert store.log == ["CaughtWrite first", "PatchWrite new", "StepWrite step"]
 
 
 def test_a_replay_fails_if_its_select_no_longer_lists_the_winner() -> None:
@@ -212,6 +212,18 @@ def test_patched_is_false_only_before_recorded_entries_and_keeps_its_first_answe
     store = RecordingStore([STEP], patches={"stored": True})
     assert store.run(handler) == [False, True, False, True]
     assert store.writes == [PatchWrite("early", False), PatchWrite("late", True)]
+
+
+def test_patched_is_false_where_an_earlier_attempt_may_have_run_a_step_until_an_entry_is_recorded() -> None:
+    store = RecordingStore(may_have_unrecorded_step=True)
+    assert store.run(lambda it: [it.patched("a"), it.step("step", nothing), it.patched("b")]) == [False, None, True]
+
+
+def test_older_code_starts_no_step_while_no_entry_has_followed_a_true_answer() -> None:
+    store = RecordingStore(patches={"v2": True}, pending_patches=["v2"])
+    with pytest.raises(synod.Snoozed):
+        store.run(lambda it: it.step("charge", nothing))
+    assert store.writes == []
 
 
 PATCHED_PATH = [STEP._replace(name="charge-v2"), Entry("nap", "sleep", "succeeded")]

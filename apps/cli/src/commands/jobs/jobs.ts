@@ -111,8 +111,9 @@ function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAtt
   ];
 }
 
-function attentionCause({ cleanUp, overtakenBy }: Job): string {
+function attentionCause({ cleanUp, overtakenBy, attempts }: Job): string {
   if (overtakenBy !== undefined) return `handler overtaken by ${overtakenBy}`;
+  if (attempts.at(-1)?.errorType === 'heldByPatch') return 'held back by a patch';
   if (cleanUp === undefined) return 'unread messages';
   return cleanUp.state === 'running' ? 'clean-up held up' : 'clean-up not finished';
 }

@@ -523,7 +523,12 @@ describe('session messages', () => {
   const messagesOf = (attempts: readonly ActiveAttempt[]) => [
     ...assignmentMessages(
       attempts,
-      { featureLevel: 3, journalScope: jest.fn(), partInput: ({ parent }) => ({ parent }) },
+      {
+        featureLevel: 3,
+        journalScope: jest.fn(),
+        mayHaveUnrecordedStep: jest.fn(),
+        partInput: ({ parent }) => ({ parent }),
+      },
       jest.fn(),
     ),
   ];

@@ -49,7 +49,11 @@ it('tasks with the largest results of earlier steps fit their messages beside ot
   const attempts = [child, child, child, ...Array.from({ length: 6 }, () => large)];
 
   const messages = [
-    ...assignmentMessages(attempts, { featureLevel: 3, journalScope: jest.fn(), partInput: () => input }, jest.fn()),
+    ...assignmentMessages(
+      attempts,
+      { featureLevel: 3, journalScope: jest.fn(), mayHaveUnrecordedStep: jest.fn(), partInput: () => input },
+      jest.fn(),
+    ),
   ];
   const sizes = messages.map((message) => services.AgentService.service.Session.responseSerialize(message).length);
   expect(Math.max(...sizes)).toBeLessThan(MAX_MESSAGE_BYTES);

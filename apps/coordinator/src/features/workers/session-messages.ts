@@ -35,7 +35,7 @@ const ESCAPED_BYTES = 6;
 export type WithSecretValues = (spec: JobSpec) => JobSpec;
 
 /** How a worker's session supports journals. */
-export interface SessionJournals extends Omit<JournalSupport, 'scope'> {
+export interface SessionJournals extends Omit<JournalSupport, 'scope' | 'mayHaveUnrecordedStep'> {
   /** Starts the scope of the steps' keys, so that the keys of two clusters differ even if their jobs have the same ids. */
   readonly scopePrefix: string;
 }
@@ -57,7 +57,7 @@ export interface SessionValues {
  */
 export function* assignmentMessages(
   attempts: Iterable<ActiveAttempt>,
-  view: Pick<JobsView, 'partInput' | 'journalScope' | 'featureLevel'>,
+  view: Pick<JobsView, 'partInput' | 'journalScope' | 'mayHaveUnrecordedStep' | 'featureLevel'>,
   leftOut: (jobId: JobId, error: unknown) => void,
   withSecretValues: WithSecretValues = (spec) => spec,
   journals?: SessionJournals,
@@ -86,7 +86,9 @@ export function* assignmentMessages(
       }
       if (journals !== undefined && spec.task.kind === 'handler') {
         const { scopePrefix, version, nowMs, cleansUpAfterTimeout } = journals;
-        support = { scope: `${scopePrefix}/${view.journalScope(active)}`, version, nowMs, cleansUpAfterTimeout };
+        const scope = `${scopePrefix}/${view.journalScope(active)}`;
+        const mayHaveUnrecordedStep = version === 3 && view.mayHaveUnrecordedStep(active);
+        support = { scope, version, nowMs, cleansUpAfterTimeout, mayHaveUnrecordedStep };
       }
       wire = assignmentToWire(attempt, before, acceptsRetryAdvice, support);
       offerValues?.(wire, active);

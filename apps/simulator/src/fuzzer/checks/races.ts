@@ -39,7 +39,9 @@ function checkDecisionsStay({ before, after }: JobChange): void {
     assert(isKept, 'a select has one winner', () => `${after.jobId} ${name}`);
   }
   for (const patch of before?.journal?.patches ?? []) {
-    const isKept = after.journal?.patches?.some((kept) => isDeepStrictEqual(kept, patch)) === true;
+    const isKept =
+      after.journal?.patches?.some(({ name, isPatched }) => name === patch.name && isPatched === patch.isPatched) ===
+      true;
     assert(isKept, 'the answer of patched never changes', () => `${after.jobId} ${patch.name}`);
   }
 }

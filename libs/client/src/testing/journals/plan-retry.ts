@@ -81,7 +81,11 @@ export function planRetry({ job, spec, journal }: TestJob, { fromEntry, fresh = 
     journal.passedOn = undefined;
     journal.mailbox.unshift(...returned);
     journal.roomFactor = 1;
-    if (isCut) journal.scope = randomUUID();
+    if (isCut) {
+      journal.scope = randomUUID();
+      journal.pendingPatches.clear();
+      journal.mayHaveUnrecordedStep = false;
+    }
     for (const { jobId } of abandoned.flatMap(({ children }) => children)) journal.abandonedJobIds.add(jobId);
     forgetRejections(journal, entries);
     journal.publishedPosition = '0';

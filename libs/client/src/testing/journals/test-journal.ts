@@ -56,6 +56,10 @@ export class TestJournal {
   publishedPosition = '0';
   /** The answers that `patched` has given since the last restart. */
   readonly patches = new Map<string, boolean>();
+  /** The patches that were true, and that no entry has followed yet. */
+  readonly pendingPatches = new Set<string>();
+  /** Whether an attempt may have run a step after the last entry. */
+  mayHaveUnrecordedStep = false;
   /** The started jobs that `cancelCall` or the handler's return has cancelled. A retry doesn't resume them. */
   readonly abandonedJobIds = new Set<string>();
 
@@ -102,6 +106,8 @@ export class TestJournal {
       return `with "${entry.name}", the job's journal would take ${bytes} bytes, and the limit is ${this.maxBytes}: keep large data in a store, and return its address`;
     }
     this.entries = entries;
+    this.mayHaveUnrecordedStep = entry.state === 'JOURNAL_ENTRY_STATE_INTERRUPTED';
+    if (!this.mayHaveUnrecordedStep) this.pendingPatches.clear();
     return undefined;
   }
 
@@ -117,6 +123,7 @@ export class TestJournal {
       return `patched("${name}") would give the job more than ${MAX_PATCHES} patches: use one fixed name for each change of the code`;
     }
     this.patches.set(name, isPatched);
+    if (isPatched) this.pendingPatches.add(name);
     return undefined;
   }
 
@@ -124,6 +131,8 @@ export class TestJournal {
     for (const entry of this.entries) if (entry.signal) this.usedSignals.set(entry.winner?.name ?? entry.name, entry);
     for (const name of winnersOf(this.entries, 'WINNER_KIND_SIGNAL')) this.keptSignals.delete(name);
     this.patches.clear();
+    this.pendingPatches.clear();
+    this.mayHaveUnrecordedStep = false;
     this.publishedPosition = '0';
     this.entries = [];
     this.scope = randomUUID();

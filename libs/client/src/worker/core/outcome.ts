@@ -116,6 +116,8 @@ function endOfDeferral(deferral: Deferral, cause: StopCause | undefined): WireAt
   switch (deferral.kind) {
     case 'snoozed':
       return { ...endOfSnooze(deferral.delayMs), ...(deferral.isGivenBack && { errorType: 'givenBack' }) };
+    case 'heldByPatch':
+      return { ...endOfSnooze(deferral.delayMs), errorType: 'heldByPatch', message: deferral.message };
     case 'suspended':
       return endOfSuspension(deferral.waitName);
     case 'restarted':

@@ -57,6 +57,8 @@ export class AttemptRuns {
       journalScope: journal === undefined ? '' : assignment.journalScope,
       journalVersion,
       patches: journalVersion >= 3 ? assignment.patches : {},
+      pendingPatches: assignment.pendingPatches,
+      mayHaveUnrecordedStep: assignment.mayHaveUnrecordedStep === true,
       publishedPosition: Number(assignment.publishedPosition),
       payload: attempt.payload,
       cleanUpTimeoutMs,

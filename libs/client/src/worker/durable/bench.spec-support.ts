@@ -63,6 +63,7 @@ export class Bench {
       journalScope: 'scope',
       journalVersion: 3,
       patches: {},
+      pendingPatches: [],
       publishedPosition: '0',
       triesLeft: 1,
       acceptsRetryAdvice: true,

@@ -150,7 +150,7 @@ export class DurableRun implements DurableProgress {
   patched(name: string): Promise<boolean> {
     const promise = durablePromiseOf(async () => {
       this.checkCall('patched', `patched("${textOf(name)}")`);
-      return this.patches.answer(name);
+      return this.patches.answer(name, this.gate.hasUnstoredFailure);
     });
     // Without `await`, the promise would count as true.
     this.state.waits.push({ name, promise });

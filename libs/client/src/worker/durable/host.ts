@@ -29,6 +29,10 @@ export interface DurableHost extends StepOwner {
   readonly journalVersion: number;
   /** The stored answers of `patched`. */
   readonly patches: Readonly<Record<string, boolean>>;
+  /** The patches that were true, and that no entry has followed yet. */
+  readonly pendingPatches: readonly string[];
+  /** Whether an earlier attempt may have run a step after the journal's last entry. */
+  readonly mayHaveUnrecordedStep: boolean;
   /** The position of the job's published value, or 0. */
   readonly publishedPosition: number;
   readonly payload: Uint8Array;

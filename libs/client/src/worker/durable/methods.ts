@@ -146,8 +146,8 @@ export interface StateMethods {
    */
   readonly publish: (value: unknown) => void;
   /**
-   * Tells whether this job takes the new path after a change of the handler. Resolves with false if the job had already
-   * recorded steps or waits beyond this place. The first answer for each name is stored, and never changes. Call this
+   * Tells whether this job takes the new path after a change of the handler. Resolves with false if the job may already
+   * have run steps or waits beyond this place. The first answer for each name is stored, and never changes. Call this
    * outside parallel branches. It never rejects with {@link JobCancelled}.
    */
   readonly patched: (name: string) => Promise<boolean>;

@@ -7,6 +7,7 @@ it.each([
   ['true for a new job', {}, true],
   ['true for a job that has come just as far', { journal: [PACK] }, true],
   ['false for a job that sleeps further on', { journal: [PACK, entryOf('sleep', 'nap', WAITING)] }, false],
+  ['false if an earlier attempt may have run a step here', { mayHaveUnrecordedStep: true }, false],
   [
     'false in the clean-up of such a job',
     { journal: [PACK, entryOf('sleep', 'nap', CANCELLED)], cleansUp: true },
@@ -40,13 +41,33 @@ it('a stored answer counts, whatever the journal holds', async () => {
   expect(bench.writes).toEqual([]);
 });
 
-it('patched does not mark an earlier failure as caught', async () => {
+it('patched is true if the step that an earlier attempt may have run has been recorded since', async () => {
+  const handler = async ({ step, patched }: Context) => [await step('pack', () => undefined), await patched('v2')];
+  const bench = new Bench(handler, { mayHaveUnrecordedStep: true });
+  await bench.answer('pack');
+  expect(bench.writes.at(-1)).toMatchObject({ name: 'v2', patch: true });
+});
+
+it('a true answer after a caught error is stored after that error, and before the next step', async () => {
+  const charge = jest.fn();
+  const bench = new Bench(async ({ step, patched }) => {
+    await step('quote', () => Promise.reject(new Error('no quote'))).catch(() => undefined);
+    if (await patched('v2')) await step('charge', charge);
+  });
+  await bench.answer('quote');
+  expect(bench.names).toEqual(['quote', 'v2']);
+  expect(charge).not.toHaveBeenCalled();
+  await bench.answer('v2');
+  expect(charge).toHaveBeenCalledTimes(1);
+});
+
+it('patched stores nothing while an earlier failure ends the handler, so that a retry can repeat what failed', async () => {
   const bench = new Bench(({ waitForSignal, patched }) => waitForSignal('go').finally(() => patched('v2')), {
     journal: [entryOf('waitForSignal', 'go', FAILED)],
   });
-  await bench.answer('v2');
+  await turns();
   expect(bench.end?.errorType).toBe('SignalRejected');
-  expect(bench.names).toEqual(['v2']);
+  expect(bench.names).toEqual([]);
 });
 
 it('patched without await fails the job before the next step', async () => {
@@ -79,10 +100,18 @@ describe('a job that has taken a patch', () => {
     const work = jest.fn();
     const bench = new Bench((context) => handler(context, work), PATCHED);
     await turns();
-    expect(bench.end).toMatchObject({ snoozeMs: 5_000 });
-    expect(bench.logLines).toEqual([expect.stringContaining('the patch "v2" and recorded "charge-v2"')]);
+    expect(bench.end).toMatchObject({ snoozeMs: 5_000, errorType: 'heldByPatch' });
+    expect(bench.logLines).toEqual([expect.stringContaining('the patch "v2"')]);
     expect(work).not.toHaveBeenCalled();
     expect(bench.writes).toEqual([]);
+  });
+
+  it('starts no step of older code while no entry has followed the answer', async () => {
+    const charge = jest.fn();
+    const bench = new Bench(({ step }) => step('charge', charge), { patches: { v2: true }, pendingPatches: ['v2'] });
+    await turns();
+    expect(bench.end).toMatchObject({ errorType: 'heldByPatch', message: expect.stringContaining('"v2"') as string });
+    expect(charge).not.toHaveBeenCalled();
   });
 
   it('goes on with code that has only dropped the call of patched, also in parallel branches', async () => {

@@ -51,6 +51,8 @@ export class RunState {
   outlivingStepName: string | undefined;
   /** The misused name of a call that a clean-up has cancelled, until the handler makes another durable call. */
   skippedName: string | undefined;
+  /** Whether an earlier attempt may have run a step that comes after all that the journal shows. */
+  mayHaveUnrecordedStep: boolean;
   private exit: Exit | undefined;
   private reader: JournalReader | undefined;
   private hasLeft = false;
@@ -62,6 +64,7 @@ export class RunState {
     readonly host: DurableHost,
     names: Pick<EntryNames, 'hasUnused'>,
   ) {
+    this.mayHaveUnrecordedStep = host.mayHaveUnrecordedStep;
     this.size = new JournalSize(host.journal);
     this.publisher = new Publisher(host, {
       isReplaying: () => names.hasUnused || this.replayOrder.hasPending,
@@ -196,7 +199,10 @@ export class RunState {
   ): Promise<WireJournalAnswer | undefined> {
     const received: { answer?: WireJournalAnswer } = {};
     if (write.step) this.size.addStep(write.name ?? '', write.step);
-    if (takesJobFurther(write)) this.publisher.send();
+    if (takesJobFurther(write)) {
+      this.mayHaveUnrecordedStep = false;
+      this.publisher.send();
+    }
     this.host.write(write, (answer) => {
       if (answer.entry) this.size.addEntry(answer.entry);
       if (answer.call) this.size.addEntry(answer.call);

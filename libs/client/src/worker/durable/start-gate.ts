@@ -21,13 +21,18 @@ export class StartGate {
   private readonly heldErrors = new Map<string, WireStepOutcomeInput>();
   /** The names of the failed entries that the handler has been thrown, and that are not yet marked as caught. */
   private readonly unmarkedFailures: string[] = [];
-  /** How many caught errors were sent and are not yet answered. */
-  private unansweredErrors = 0;
+  /** How many caught errors and patches were sent and are not yet answered. */
+  private unansweredWrites = 0;
 
   constructor(
     private readonly run: RunState,
     private readonly patches: Patches,
   ) {}
+
+  /** Whether the handler has got a failure, and the journal doesn't show yet that the handler has gone on. */
+  get hasUnstoredFailure(): boolean {
+    return this.heldErrors.size > 0 || this.unmarkedFailures.length > 0;
+  }
 
   holdError(name: string, outcome: WireStepOutcomeInput): void {
     this.heldErrors.set(name, outcome);
@@ -42,7 +47,7 @@ export class StartGate {
   /** Whether something new may start now. If not, await {@link prepare} and ask again. */
   isOpen(): boolean {
     this.run.haltUnlessActive();
-    if (this.heldErrors.size > 0 || this.unmarkedFailures.length > 0 || this.unansweredErrors > 0) return false;
+    if (this.hasUnstoredFailure || this.patches.unstored.length > 0 || this.unansweredWrites > 0) return false;
     if (!this.run.replayOrder.isIdle || this.patches.isOffPatchedPath) return false;
     const isOwner = this.run.host.confirmOwnership();
     // The host may have learned only now that the attempt must stop.
@@ -64,6 +69,10 @@ export class StartGate {
       await nextTurn();
       this.run.haltUnlessActive();
       await Promise.all(this.unmarkedFailures.splice(0).map((name) => this.store({ name, caught: true })));
+      return;
+    }
+    if (!this.hasUnstoredFailure && this.patches.unstored.length > 0) {
+      await Promise.all(this.patches.unstored.splice(0).map((name) => this.store({ name, patch: true })));
       return;
     }
     if (this.heldErrors.size === 0) return this.run.nextWake();
@@ -93,11 +102,11 @@ export class StartGate {
   }
 
   private async store(write: EntryWrite): Promise<void> {
-    this.unansweredErrors += 1;
+    this.unansweredWrites += 1;
     try {
       this.run.checkAccepted(await this.run.send(write));
     } finally {
-      this.unansweredErrors -= 1;
+      this.unansweredWrites -= 1;
       this.run.wake();
     }
   }

@@ -17,13 +17,14 @@ export class Snoozed extends Error {
 /** A reason to end an attempt and run its job again later, without using up a try. */
 export type Deferral =
   | { readonly kind: 'snoozed'; readonly delayMs: number; readonly reason?: string; readonly isGivenBack?: true }
+  | { readonly kind: 'heldByPatch'; readonly delayMs: number; readonly message: string }
   | { readonly kind: 'suspended'; readonly waitName: string }
   | { readonly kind: 'restarted'; readonly payload: Uint8Array }
   | { readonly kind: 'waitsForStore'; readonly cause: string };
 
 /** The `delayMs` that {@link Snoozed} shows for a deferral. Only a snooze has a delay. */
 export function delayMsOf(deferral: Deferral): number {
-  return deferral.kind === 'snoozed' ? deferral.delayMs : 0;
+  return 'delayMs' in deferral ? deferral.delayMs : 0;
 }
 
 /** Rounds the argument of `context.snooze` up to whole milliseconds. A negative delay, a time in the past, is 0. */

@@ -2,7 +2,8 @@ import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import { refusedWrite, WRITE_ACCEPTED } from '../../model/commands/journal-commands.js';
 import type { JournalWriteResult, PatchWrite } from '../../model/commands/journal-commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { EMPTY_JOURNAL } from '../../model/records/journals/journal.js';
+import { PENDING_PATCHES_LEVEL } from '../../model/records/feature-levels.js';
+import { EMPTY_JOURNAL, findEntry, withoutPendingPatches } from '../../model/records/journals/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 
 /** This limit decides what a command does, so changing it needs a new feature level. */
@@ -18,6 +19,18 @@ export function recordPatch(state: JobsState, job: JobEntry, { name, isPatched }
       `patched("${name}") would give the job more than ${MAX_PATCHES} patches: use one fixed name for each change of the code`,
     );
   }
-  replaceJournal(state, job, { ...journal, patches: [...patches, { name, isPatched }] });
+  const isPending = isPatched && state.featureLevel >= PENDING_PATCHES_LEVEL;
+  const patch = { name, isPatched, ...(isPending && { isPending }) };
+  replaceJournal(state, job, { ...journal, patches: [...patches, patch] });
   return WRITE_ACCEPTED;
+}
+
+/** Call this after the first write for the entry `name`. Once that entry is recorded, it shows which path the job is on. */
+export function settlePatches(state: JobsState, job: JobEntry, name: string): void {
+  const { journal } = job;
+  if (journal?.patches === undefined) return;
+  const recorded = findEntry(journal, name);
+  if (recorded === undefined || recorded.state === 'interrupted') return;
+  const settled = withoutPendingPatches(journal);
+  if (settled !== journal) replaceJournal(state, job, settled);
 }

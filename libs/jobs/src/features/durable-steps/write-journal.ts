@@ -23,7 +23,7 @@ import { receiveMessages } from './messages/receive-messages.js';
 import { beginSignalWait } from './signals/handler-signals.js';
 import { beginCancelCall, beginSelect } from './select/begin-select.js';
 import { publish } from './publish.js';
-import { recordPatch } from './record-patch.js';
+import { recordPatch, settlePatches } from './record-patch.js';
 import { recordCancellation } from './record-cancellation.js';
 import { recordStep, startOf } from './record-step.js';
 import { problemOfValues } from '../../services/values/check-attempts.js';
@@ -109,6 +109,7 @@ function applyToJournal(
     return recordCancellation(state, entry, job, { name: written.name, entryKind: kind }, stored);
   }
   const result = record(state, entry, job, attempt, written, stored);
+  if (stored === undefined) settlePatches(state, job, written.name);
   if (phaseOf(job) === 'interrupting') cancelWaitingEntries(state, entry, job);
   const wait = written.kind === 'step' ? undefined : findEntry(job.journal, written.name);
   if (wait !== undefined) finishWaitIfDue(state, entry, job, wait);

@@ -17,7 +17,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { refuseOverBudget } from '../backlog/limits.js';
 import { refuseOverMemory } from '../backlog/memory-limits.js';
 import { cutJournal } from '../durable-steps/retry/cut-journal.js';
-import { retryStamp } from '../durable-steps/retry/reopen-with-journals.js';
+import { retryStamp } from '../durable-steps/retry-stamp.js';
 import { noteWaitEnd } from '../../services/notifications/alerts.js';
 import { refuseForeignValues } from '../../services/values/check-specs.js';
 import { keepValuesOfFinishedJob } from '../../services/values/finished-jobs.js';

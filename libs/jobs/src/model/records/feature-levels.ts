@@ -237,6 +237,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a step that would send a truncated response, or names its file, fails',
       'a backfill is accepted or refused whole, and a trigger without room is refused',
       'missed runs wait as backfilled runs do',
+      'older code starts no step of a job that has just taken a patch',
       'a submission is not merged into a job of another handler',
       'a near miss of an unquoted value fails a condition, and an empty result equals ""',
     ],
@@ -551,6 +552,9 @@ export const FAILED_SOURCES_LEVEL = 19;
 
 /** The feature level from which a step fails if it would send a truncated response, or names its file. */
 export const TRUNCATED_RESULTS_LEVEL = 19;
+
+/** The feature level from which a journal shows whether an entry has followed a true answer of `patched`. */
+export const PENDING_PATCHES_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;

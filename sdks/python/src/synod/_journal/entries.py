@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
 
@@ -280,6 +280,10 @@ class Store(Protocol):
     selects, published values and patches."""
     patches: Mapping[str, bool]
     """The answers that `patched` has given in earlier attempts."""
+    pending_patches: Collection[str]
+    """The patches that were true, and that no entry has followed yet."""
+    may_have_unrecorded_step: bool
+    """Whether an earlier attempt may have run a step after the journal's last entry."""
     published_position: int
     """The position of the value that an earlier attempt has published, or 0."""
     warned_handlers: set[str]

@@ -32,6 +32,7 @@ from synod._journal.entries import (
     with_winning_calls,
 )
 from synod._journal.held_log import HeldLog
+from synod._journal.patches import Patches
 from synod._journal.pending_calls import PendingCall, PendingCalls
 from synod._journal.publisher import Publisher
 from synod._journal.replay_coverage import ReplayCoverage
@@ -92,6 +93,8 @@ class Journal:
         self.restart_payload: bytes | None = None
         self.waits_for_value_store: str | None = None
         """The cause, if the attempt ends because the value store is unavailable or full."""
+        self.held_by_patch: str | None = None
+        """The reason, if the attempt ends because its code is older than a patch that the job has taken."""
         self.opened_at = monotonic_seconds()
         self.steps = RunningSteps()
         self.started_calls = StartedCalls()
@@ -106,9 +109,9 @@ class Journal:
         self.held_log = HeldLog(context.write_log) if self._stored else None
         self._lock = threading.RLock()
         self.publisher = Publisher(store, self._lock)
-        self._patches: dict[str, tuple[bool, Future[Answer]]] = {}
+        self.patches = Patches(store)
         self._names: set[str] = set()
-        self.coverage = ReplayCoverage(store.entries, store.patches)
+        self.coverage = ReplayCoverage(store.entries)
         self._wait_name: str | None = None
         self._held_errors: list[StepWrite] = []
         """The errors of steps, until it is known whether the handler goes on after them."""
@@ -136,6 +139,10 @@ class Journal:
     def has_entries_ahead(self) -> bool:
         """Whether the journal has recorded entries that the handler has not come to in this attempt."""
         return self._replayed_count < len(self._stored)
+
+    @property
+    def _is_off_patched_path(self) -> bool:
+        return self.patches.is_off_path(has_entries_ahead=self.has_entries_ahead)
 
     def perform(self, name: str, operation: Operation, *, is_wait: bool) -> Any:
         """Runs a durable call. A caller that is a coroutine gets an awaitable, and any other caller is blocked."""
@@ -249,12 +256,20 @@ class Journal:
             self._error_writes.append(write)
             return write
 
-    def record_patch(self, write: PatchWrite) -> tuple[bool, Future[Answer]]:
-        """Returns the first answer that this attempt has for the patch's name, and the write that stores it."""
+    def decide_patch(self, name: str) -> tuple[bool, Future[Answer] | None]:
+        """Returns the first answer that this attempt has for the patch's name, and the write to wait for."""
+        patches = self.patches
         with self._lock:
-            if write.name not in self._patches:
-                self._patches[write.name] = (write.is_patched, self.write(write))
-            return self._patches[write.name]
+            if name not in patches.answers:
+                is_patched = not (self.has_entries_ahead or patches.may_have_unrecorded_step)
+                if is_patched and (self._held_errors or self._thrown_failures):
+                    # If that failure ends the attempt, the next one runs the failed step again before it asks for the
+                    # patch, which a stored answer would forbid.
+                    patches.unstored.append(name)
+                    patches.answers[name] = (True, None)
+                else:
+                    patches.answers[name] = (is_patched, self.write(PatchWrite(name, is_patched)))
+            return patches.answers[name]
 
     def publish(self, value: str, on_answer: Callable[[Future[Answer]], None]) -> None:
         with self._lock:
@@ -296,7 +311,7 @@ class Journal:
         error that is still on its way out of a thread pool, because nothing tells it from one that was handled.
         """
         await self.finish_replays(runtime)
-        if self._has_stored_errors or self.coverage.is_off_patched_path:
+        if self._has_stored_errors or self._is_off_patched_path:
             # A sibling may be about to replay its entries, or an error that cancels this task as it did the first time.
             await runtime.let_other_tasks_run()
             await self.finish_replays(runtime)
@@ -316,6 +331,8 @@ class Journal:
                         _warn_unless_restorable(held, self.search_class)
                         self._error_writes.append(self.write(held._replace(is_caught=True)))
                 self._record_going_on()
+                names, self.patches.unstored = self.patches.unstored, []
+                self._error_writes += [self.write(PatchWrite(name, is_patched=True)) for name in names]
                 pending = self._error_writes = [write for write in self._error_writes if not write.done()]
             if pending:
                 await runtime.wait(pending[0])
@@ -412,6 +429,7 @@ class Journal:
             applied.set_result(answer.result())
 
         if not isinstance(write, CaughtWrite | CancelledWrite | PatchWrite):
+            self.patches.may_have_unrecorded_step = False
             # No replay writes a value that was published before a recorded entry, so it must be stored first.
             self.publisher.send(is_joined=True)
         self.store.write(write).add_done_callback(apply)
@@ -451,9 +469,9 @@ class Journal:
     def _snooze_if_off_patched_path(self) -> None:
         """Keeps older code from continuing a job that was patched, which would run both the new and the old code."""
         with self._lock, self.context._lock:
-            if not self.coverage.is_off_patched_path or self._exit() is not None:
+            if not self._is_off_patched_path or self._exit() is not None:
                 return
-            warning = self.coverage.describe_patched_path()
+            warning = self.held_by_patch = self.patches.describe_path()
             self.context._snoozed_for = _OLDER_CODE_SNOOZE
         self.context._warn(warning)
 

@@ -1,7 +1,7 @@
 """The store of a context that belongs to no job."""
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import Future
 
 from synod._journal.entries import (
@@ -27,6 +27,8 @@ class LocalStore:
     is_secret = False
     is_in_fork = False
     version = 3
+    pending_patches: Collection[str] = ()
+    may_have_unrecorded_step = False
     published_position = 0
     has_clean_up = False
     cleans_up = False

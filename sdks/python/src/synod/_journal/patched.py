@@ -1,7 +1,6 @@
 """`patched`, which tells the jobs that have passed a place under older code from all others."""
 
 from synod._journal import limits
-from synod._journal.entries import PatchWrite
 from synod._journal.journal import Journal
 from synod._journal.runtimes import Runtime
 
@@ -12,8 +11,9 @@ async def patched(name: str, journal: Journal, runtime: Runtime) -> bool:
     if problem := limits.name_problem(name, "patch"):
         raise journal.fail(problem)
     if name in journal.store.patches:
-        journal.coverage.use_patch(name)
+        journal.patches.unasked.discard(name)
         return journal.store.patches[name]
-    is_patched, write = journal.record_patch(PatchWrite(name, not journal.has_entries_ahead))
-    await journal.accepted(write, runtime)
+    is_patched, write = journal.decide_patch(name)
+    if write is not None:
+        await journal.accepted(write, runtime)
     return is_patched

@@ -1,7 +1,7 @@
 """Notices stored entries that a replay has not used, which shows that the handler has taken another path."""
 
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from synod._journal import stored_errors
 from synod._journal.entries import Entry
@@ -11,8 +11,7 @@ _MAX_LISTED_NAMES = 5
 
 
 class ReplayCoverage:
-    def __init__(self, entries: Sequence[Entry], patches: Mapping[str, bool]) -> None:
-        self._unasked_patches = {name for name, is_patched in patches.items() if is_patched}
+    def __init__(self, entries: Sequence[Entry]) -> None:
         self._unused = {entry.name: index for index, entry in enumerate(entries) if not _was_cut_off(entry)}
         self._branches: set[object] = set()
         self._last_failure = -1
@@ -22,21 +21,6 @@ class ReplayCoverage:
         self._branches.add(current_task() or threading.current_thread())
         if entry.state == "failed":
             self._last_failure = max(self._last_failure, index)
-
-    def use_patch(self, name: str) -> None:
-        self._unasked_patches.discard(name)
-
-    @property
-    def is_off_patched_path(self) -> bool:
-        """Whether `patched` was true before, but this attempt has neither made that call nor replayed all entries."""
-        return bool(self._unasked_patches and self._unused)
-
-    def describe_patched_path(self) -> str:
-        return (
-            f"this job has taken the patch {_listed(sorted(self._unasked_patches))} and recorded "
-            f"{_listed(list(self._unused))}, but this worker's code has come to neither. "
-            "The job waits for code that calls patched() with that name before any new step"
-        )
 
     def take_warning(self) -> str | None:
         """Describes the unused entries, only once."""

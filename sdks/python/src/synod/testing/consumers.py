@@ -30,6 +30,7 @@ class InMemoryConsumers(InMemorySharedKeys):
         if last.messages or not record.unread_for(last):
             return False
         record.entries[last.name] = replace(last, state="waiting", finished_at=None, winner=None)
+        record.settle_path()
         attempts = [*job.attempts[:-1], replace(job.attempts[-1], state="snoozed", result=b"")]
         self._update(job.job_id, attempts=attempts, snoozed_attempts=(job.snoozed_attempts or 0) + 1)
         self._publish(job.job_id)

@@ -72,6 +72,10 @@ class JournalRecord:
     """The position of the published value. It is 0 after a restart or a manual retry."""
     patches: dict[str, bool] = field(default_factory=dict)
     """The answers that `patched` has given since the last restart."""
+    pending_patches: set[str] = field(default_factory=set)
+    """The patches that were true, and that no entry has followed yet."""
+    may_have_unrecorded_step: bool = False
+    """Whether an attempt may have run a step after the last entry."""
     abandoned_job_ids: set[str] = field(default_factory=set)
     """The started jobs that `cancel_call` or the handler's return has cancelled. A retry doesn't resume them."""
     skipped_time: timedelta = timedelta(0)
@@ -120,12 +124,21 @@ class JournalRecord:
 
     def add_patch(self, name: str, *, is_patched: bool) -> None:
         """Stores an answer of `patched`, unless the name has one. Raises Refused."""
-        if name not in self.patches and len(self.patches) >= MAX_PATCHES:
+        if name in self.patches:
+            return
+        if len(self.patches) >= MAX_PATCHES:
             raise Refused(
                 f"patched({name!r}) would give the job more than {MAX_PATCHES} patches: "
                 "use one fixed name for each change of the code"
             )
-        self.patches.setdefault(name, is_patched)
+        self.patches[name] = is_patched
+        if is_patched:
+            self.pending_patches.add(name)
+
+    def settle_path(self) -> None:
+        """Call it when the entries show all steps that count, because one was added or the job starts over."""
+        self.pending_patches.clear()
+        self.may_have_unrecorded_step = False
 
     def has_room_for(self, entry: JournalEntry) -> bool:
         return self.room_beside(entry) >= 0

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -76,6 +76,8 @@ class _Store:
     has_clean_up: bool
     cleans_up: bool
     patches: Mapping[str, bool]
+    pending_patches: Collection[str]
+    may_have_unrecorded_step: bool
     published_position: int
     warned_handlers: set[str]
     version: int = 3
@@ -119,6 +121,8 @@ class InMemoryJournals(InMemoryWorkflows):
                 has_clean_up=bool(spec.get("clean_up_timeout")),
                 cleans_up=self._jobs[job_id].clean_up is not None,
                 patches=dict(record.patches),
+                pending_patches=set(record.pending_patches),
+                may_have_unrecorded_step=record.may_have_unrecorded_step,
                 published_position=record.published_position,
                 warned_handlers=self._warned_handlers,
             )
@@ -128,8 +132,12 @@ class InMemoryJournals(InMemoryWorkflows):
     def _end(self, job_id: str, attempt: Attempt, *, is_retried: bool) -> Attempt:
         with self._lock:
             name = self._running[job_id].suspended_on
-            attempt = super()._end(job_id, attempt, is_retried=is_retried)
             record = self._records[job_id]
+            if attempt.state in ("cancelled", "timedOut") or attempt.error_type == "DurableStepError":
+                record.may_have_unrecorded_step = True
+            elif name:
+                record.may_have_unrecorded_step = False
+            attempt = super()._end(job_id, attempt, is_retried=is_retried)
             if name and self._jobs[job_id].state == "ready" and record.entries[name].state == "waiting":
                 record.waits_for = name
                 record.skipped_time = timedelta(0)
@@ -207,7 +215,10 @@ class InMemoryJournals(InMemoryWorkflows):
             record.cancel_entry(stored or new)
         elif stored is None or stored.state == "interrupted" or isinstance(write, StepWrite):
             self._add_entry(job_id, attempt, write)
-            if record.entries[write.name].state != "interrupted":
+            if record.entries[write.name].state == "interrupted":
+                record.may_have_unrecorded_step = True
+            else:
+                record.settle_path()
                 self._update(job_id, failed_attempts=0)
         elif isinstance(write, CallWrite):
             self._create_children(job_id, write)

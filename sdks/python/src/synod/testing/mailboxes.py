@@ -112,6 +112,7 @@ class InMemoryMailboxes(InMemoryJournals):
         for name in winners_of(record.entries.values(), "signal"):
             record.kept_signals.pop(name, None)
         record.patches.clear()
+        record.settle_path()
         record.published_position = 0
         record.entries.clear()
         record.scope = new_scope()

@@ -81,6 +81,7 @@ class InMemoryRetries(InMemoryWaits):
         reopened = _reopened_names(job, record, plan, options)
         if options.get("from_entry") or _starts_afresh(job, options):
             record.scope = new_scope()
+            record.settle_path()
             cut = _cut_names(job, record, options)
             messages = [message for name in cut for message in record.entries.pop(name).messages]
             if plan.returned_messages:

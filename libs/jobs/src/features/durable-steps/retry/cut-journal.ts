@@ -3,6 +3,7 @@ import {
   EMPTY_JOURNAL,
   hasResult,
   isOpenCall,
+  withoutPendingPatches,
   withoutPublishPosition,
 } from '../../../model/records/journals/journal.js';
 import type { CleanUp, Journal, JournalEntry, KeptSignal } from '../../../model/records/journals/journal.js';
@@ -72,8 +73,9 @@ export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, 
   const remaining = withoutSelectsOfRemovedCalls(kept)
     .filter((entry) => !startsOver(entry))
     .map(withNewTries);
-  // The cut may remove the entries for which `patched` was false, so the handler asks again.
-  const keptPatches = end < 0 ? patches : patches?.filter(({ isPatched }) => isPatched);
+  // The cut may remove the entries for which `patched` was false, so the handler asks again. It may also put steps
+  // before a call that was true, and a pending patch would keep those from running.
+  const keptPatches = end < 0 ? patches : withoutPendingPatches(journal).patches?.filter(({ isPatched }) => isPatched);
   return {
     ...withMessagesOf(empty, entries.slice(uncut.length)),
     entries: withStartsReopened(remaining, hadSucceeded),

@@ -4,7 +4,6 @@ import { replaceJournal } from '../../../life-cycle/replace-journal.js';
 import { joinKey, openKeyForRetry } from '../../../life-cycle/shared-keys.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { DURABLE_STEPS_LEVEL } from '../../../model/records/feature-levels.js';
 import { journalForRetry } from '../../../model/records/journals/inferred-catches.js';
 import type { JobRecord } from '../../../model/records/jobs/job.js';
 import { isEmptyJournal } from '../../../model/records/journals/journal.js';
@@ -16,15 +15,8 @@ import type { JournalRetry } from './carry-journals.js';
 import { cutJournal, keepsScope } from './cut-journal.js';
 import { hasHandlers } from './has-handlers.js';
 import type { PreparedRetry } from './prepare-retry.js';
+import { retryStamp } from '../retry-stamp.js';
 import { reopenJob } from '../../../life-cycle/reopen-job.js';
-
-/**
- * Returns a text that is unique to this log entry, or undefined if the cluster keeps no journals. It includes the time,
- * because a slot number can repeat after a restore.
- */
-export function retryStamp({ featureLevel }: JobsState, { slot, timeMs }: EntryContext): string | undefined {
-  return featureLevel >= DURABLE_STEPS_LEVEL ? `${slot}-${timeMs}` : undefined;
-}
 
 /** Reopens a finished job with what the retry keeps of its journals, and the called jobs that run again with it. */
 export function reopenWithJournals(

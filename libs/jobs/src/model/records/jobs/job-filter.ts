@@ -69,7 +69,7 @@ export interface FilteredJob extends AttentionFields, Pick<JobRecord, 'submitted
   readonly firing?: { readonly scheduleId: string; readonly date?: string | undefined } | undefined;
   readonly part?: JobRecord['part'] | undefined;
   readonly parts?: object | undefined;
-  readonly attempts: readonly { readonly workerId: string }[];
+  readonly attempts: readonly (AttentionFields['attempts'][number] & { readonly workerId: string })[];
 }
 
 /** Whether the job matches the filter. */

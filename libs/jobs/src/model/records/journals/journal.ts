@@ -198,6 +198,13 @@ const published = record({
 /** The state that a handler has made readable. */
 export type Published = ValueOf<typeof published>;
 
+const patch = record({
+  name: text,
+  isPatched: flag,
+  /** Set for a true answer until an entry follows it. Until then, nothing else shows that the new path may have begun. */
+  isPending: added(since(19, only(true)), 'isPending'),
+});
+
 export const journal = record({
   /** The entries, in the order in which they were recorded. No two have the same name. */
   entries: list(journalEntry),
@@ -235,7 +242,7 @@ export const journal = record({
   usedSignals: added(since(15, list(usedSignal)), 'usedSignals'),
   published: added(since(18, published), 'published'),
   /** The answers that `patched` has given since the last restart. */
-  patches: added(since(18, list(record({ name: text, isPatched: flag }))), 'patches'),
+  patches: added(since(18, list(patch)), 'patches'),
   /** Set once the handler has used a method of feature level 18. It outlasts the entries, which a restart removes. */
   needsV3: added(since(18, only(true)), 'needsV3'),
 });
@@ -352,6 +359,13 @@ export function withEntry(journal: Journal | undefined, entry: JournalEntry): Jo
 export function withoutPublishPosition(journal: Journal): Journal {
   const { published } = journal;
   return published === undefined ? journal : { ...journal, published: { ...published, position: 0 } };
+}
+
+/** Returns the journal itself unless it has a pending patch. */
+export function withoutPendingPatches(journal: Journal): Journal {
+  const { patches } = journal;
+  if (!patches?.some(({ isPending }) => isPending)) return journal;
+  return { ...journal, patches: patches.map(({ name, isPatched }) => ({ name, isPatched })) };
 }
 
 export function withoutWaitsFor({ waitsFor: _, ...rest }: Journal): Journal {

@@ -34,7 +34,10 @@ export interface Assignment {
   'recallable'?: (boolean) | undefined;
   'patches'?: ({[key: string]: boolean}) | undefined;
   'publishedPosition'?: (number | string | Long) | undefined;
+  'pendingPatches'?: readonly (string)[] | undefined;
+  'mayHaveUnrecordedStep'?: (boolean) | undefined;
   '_recallable'?: "recallable" | undefined;
+  '_mayHaveUnrecordedStep'?: "mayHaveUnrecordedStep" | undefined;
   '_assignedAtMs'?: "assignedAtMs" | undefined;
   '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout" | undefined;
   '_overtakes'?: "overtakes" | undefined;
@@ -70,7 +73,10 @@ export interface Assignment__Output {
   'recallable'?: (boolean);
   'patches': ({[key: string]: boolean});
   'publishedPosition': (string);
+  'pendingPatches': (string)[];
+  'mayHaveUnrecordedStep'?: (boolean);
   '_recallable'?: "recallable";
+  '_mayHaveUnrecordedStep'?: "mayHaveUnrecordedStep";
   '_assignedAtMs'?: "assignedAtMs";
   '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout";
   '_overtakes'?: "overtakes";

@@ -169,6 +169,8 @@ class Attempt:
             self.early_start == "recorded",
             tuple(patches.items()) if (patches := self.assignment.patches) else (),
             self.assignment.published_position,
+            tuple(self.assignment.pending_patches) if patches else (),
+            self.assignment.may_have_unrecorded_step,
         )
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:

@@ -144,6 +144,8 @@ class Run(NamedTuple):
     patches: tuple[tuple[str, bool], ...] = ()
     """The stored answers of `patched`."""
     published_position: int = 0
+    pending_patches: tuple[str, ...] = ()
+    may_have_unrecorded_step: bool = False
 
 
 class Chunk(NamedTuple):
@@ -265,6 +267,8 @@ class Finished(NamedTuple):
     """The number and the hash of a result or restart payload that has come as chunks. Its own field is empty."""
     progress_value: str | None = None
     """Takes the place of the last value in the attempt's log."""
+    held_by_patch: str | None = None
+    """Why the handler's code must not continue the job. `snooze_ms` is set too."""
 
 
 class Cleared(NamedTuple):

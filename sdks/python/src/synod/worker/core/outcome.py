@@ -58,7 +58,10 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
             return of_store_wait(finished.waits_for_value_store)
         if finished.suspended_on is not None:
             return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, suspended_on=finished.suspended_on)
-        return _of_snooze(finished.snooze_ms)
+        end = _of_snooze(finished.snooze_ms)
+        if finished.held_by_patch is not None:
+            end.error_type, end.message = "heldByPatch", finished.held_by_patch
+        return end
     has_failed = finished.error_type is not None
     if cause == "timed_out" or (cause and finished.saw_stop and (has_failed or cause != "cancelled")):
         return of_stop(cause)

@@ -35,6 +35,8 @@ class Assignment(Message):
     journal: Sequence[JournalEntry]
     journal_version: int
     patches: Mapping[str, bool]
+    pending_patches: Sequence[str]
+    may_have_unrecorded_step: bool
     published_position: int
     assigned_at_ms: int
     cleans_up: bool
@@ -44,7 +46,7 @@ class Assignment(Message):
     inline_result_max_bytes: int
     key_is_free: bool
     was_only_deferred: bool
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., recallable: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., patches: Mapping[str, bool] | None = ..., published_position: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., overtakes: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ..., key_is_free: bool | None = ..., was_only_deferred: bool | None = ...) -> None: ...
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., recallable: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., patches: Mapping[str, bool] | None = ..., pending_patches: Sequence[str] | None = ..., may_have_unrecorded_step: bool | None = ..., published_position: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., overtakes: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ..., key_is_free: bool | None = ..., was_only_deferred: bool | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]

@@ -346,6 +346,7 @@ class Executor:
                 suspended_on=journal.suspended_on,
                 restart_payload=journal.restart_payload,
                 waits_for_value_store=journal.waits_for_value_store,
+                held_by_patch=journal.held_by_patch,
             )
         if request := context.retry_request:
             error = request if request.error is None else request.error

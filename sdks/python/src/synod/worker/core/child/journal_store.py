@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import Future
 from functools import partial
 from typing import TYPE_CHECKING
@@ -67,6 +67,8 @@ class ClusterStore:
         self.is_secret = run.secret_payload
         self.version = run.journal_version
         self.patches: Mapping[str, bool] = dict(run.patches)
+        self.pending_patches: Collection[str] = run.pending_patches
+        self.may_have_unrecorded_step = run.may_have_unrecorded_step
         self.published_position = run.published_position
         self.warned_handlers = writes.warned_handlers
         self.has_clean_up = run.has_clean_up
