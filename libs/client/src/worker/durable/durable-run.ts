@@ -10,6 +10,7 @@ import { EntryNames, isOver, listNames, type Method, type StoredEntry } from './
 import { JobCancelled } from './errors.js';
 import type { DurableHost } from './host.js';
 import type { Message, ReceiveOptions, SignalWaitOptions, DurableStepOptions } from './methods.js';
+import { OpenCalls } from './open-calls.js';
 import { OpenTries } from './open-tries.js';
 import { Patches } from './patches.js';
 import type { CancelledCall, Selected, SelectOptions, StartedCall } from './race-methods.js';
@@ -43,6 +44,7 @@ export class DurableRun implements DurableProgress {
   private readonly waits: WaitRunner;
   private readonly calls: StartedCalls;
   private readonly selects: Selects;
+  private readonly openCalls: OpenCalls;
   private readonly patches: Patches;
   private hasWarnedOfUnused = false;
 
@@ -57,6 +59,7 @@ export class DurableRun implements DurableProgress {
     this.waits = new WaitRunner(this.state, this.gate, () => this.warnOfUnusedEntries());
     this.calls = new StartedCalls(this.state, this.gate);
     this.selects = new Selects(this.state, this.waits, this.calls);
+    this.openCalls = new OpenCalls(this.state);
   }
 
   get runningStepNames(): string[] {
@@ -196,6 +199,7 @@ export class DurableRun implements DurableProgress {
       this.state.failIfUnawaited();
       this.patches.leaveIfOffPatchedPath();
       this.calls.failIfUnnamed();
+      return this.openCalls.settleAfterReturn();
     }
     return this.state.settle();
   }
@@ -226,7 +230,9 @@ export class DurableRun implements DurableProgress {
 
   /** Runs a durable call. The promise never settles if the handler must not go on. */
   private perform<Value>(method: Method, name: string, work: Work<Value>, isCancellable = true): Promise<Value> {
-    const promise = durablePromiseOf(() => this.checkAndRun(method, name, work, isCancellable));
+    const outcome = this.checkAndRun(method, name, work, isCancellable);
+    this.openCalls.watch(name, outcome);
+    const promise = durablePromiseOf(() => outcome);
     if (method !== 'step' && method !== 'start') this.state.waits.push({ name, promise });
     return promise;
   }

@@ -13,7 +13,7 @@ export const unawaitedSteps: Safeguard = {
       'unawaited-steps',
       'SYNOD_STEP_NOT_AWAITED',
       handlerName,
-      `the handler ${handlerName} returned while its step "${stepName}" still ran, so an error of that step is ignored and no later step starts: await each step, and use Promise.all in place of forEach`,
+      `the handler ${handlerName} returned while its step "${stepName}" still ran, so no later step of that branch starts. Unless the step has lost a race, await it, and use Promise.all in place of forEach`,
     );
     return undefined;
   },
