@@ -31,7 +31,7 @@ export interface Safeguard {
   /** A handler uses its signal for the first time. */
   signalCreated?(attempt: GuardedAttempt, signal: AbortSignal): void;
   /** The function of a durable step has thrown an error, which the journal will store. */
-  stepFailed?(error: object): void;
+  stepFailed?(error: object, hasHandlerEnded: () => boolean): void;
   /** An error was created again from the journal. Reading one of its `missingFields` fails the job. */
   errorReplayed?(error: Error, missingFields: readonly string[]): void;
 }

@@ -85,19 +85,34 @@ describe('a replayed error', () => {
     expect(otherBranch).not.toHaveBeenCalled();
   });
 
-  it('agrees with the first run about a class without `extends Error`, and a warning says how', async () => {
+  describe('of a class without `extends Error`', () => {
     function HttpError(): void {}
     inherits(HttpError, Error);
-    Object.assign(HttpError.prototype as object, { isHttpError: true });
-    const seen = await decisions(({ step }) =>
-      step('get', throwing(Reflect.construct(HttpError, []))).catch((error: { isHttpError: boolean }) => [
-        error.isHttpError,
-        error instanceof HttpError,
-      ]),
-    );
-    const expected = [true, false];
-    expect(seen).toEqual([expected, expected]);
-    expect(JSON.stringify(warnings)).toContain('instanceof HttpError');
+    const httpError = (): unknown => Object.assign(Reflect.construct(HttpError, []) as object, { status: 404 });
+
+    it('fails the job when the handler tests that class, before the handler takes a branch', async () => {
+      const branch = jest.fn();
+      const job = await finish(({ step }) =>
+        step('get', throwing(httpError())).catch((error: unknown) => step(String(error instanceof HttpError), branch)),
+      );
+      expect(job.state).toBe('failed');
+      expect(job.attempts.at(-1)?.message).toContain('`instanceof HttpError`');
+      expect(branch).not.toHaveBeenCalled();
+    });
+
+    it('has its fields, can be logged, and leaves `instanceof` as it is for other errors and after the job', async () => {
+      const thrown = httpError();
+      const seen = await decisions(({ step }) =>
+        step('get', throwing(thrown)).catch((error: { status: number }) => [
+          error.status,
+          inspect(error).includes('404'),
+          httpError() instanceof HttpError,
+        ]),
+      );
+      const expected = [404, true, true];
+      expect(seen).toEqual([expected, expected]);
+      expect(thrown instanceof HttpError).toBe(true);
+    });
   });
 });
 

@@ -79,7 +79,9 @@ export class StepRunner {
       if ('result' in ending) return this.storeResult(name, ending.result, { durationMs });
       const { thrown } = ending;
       if (!run.host.isStopping()) {
-        if (isObject(thrown)) for (const safeguard of run.host.safeguards) safeguard.stepFailed?.(thrown);
+        if (isObject(thrown)) {
+          for (const safeguard of run.host.safeguards) safeguard.stepFailed?.(thrown, () => run.host.hasHandlerEnded());
+        }
         this.gate.holdError(name, { durationMs, error: storedError(thrown, run.lastResultName) });
       }
       run.haltAfterExit();

@@ -8,17 +8,20 @@
  */
 import { unlessThrown } from '../../../values/text-of.js';
 import type { Safeguard } from '../../core/safeguard.js';
-import { classNamesOf, classOf, prototypesOf, replayedClassNames } from '../../durable/class-names.js';
-import { warnAs } from '../warning.js';
+import { classNamesOf, classOf, prototypesOf } from '../../durable/class-names.js';
+import { DurableStepError } from '../../durable/errors.js';
 
 /** For each replayed error, the prototypes of the classes that `instanceof` has recognized. */
 const recognized = new WeakMap<object, Set<object>>();
+/** For each error that a step has thrown, whether the step's handler has ended. */
+const stepErrors = new WeakMap<object, () => boolean>();
 const ordinaryHasInstance = Function.prototype[Symbol.hasInstance];
 
 /** The error of a step is an instance of the same classes in every attempt: those declared with `extends Error`. */
 export const errorClasses: Safeguard = {
-  stepFailed(error) {
-    unlessThrown(() => leaveUnknowableClasses(error));
+  stepFailed(error, hasHandlerEnded) {
+    stepErrors.set(error, hasHandlerEnded);
+    unlessThrown(() => guardUnknowableClasses(error));
   },
 
   errorReplayed(error, missingFields) {
@@ -41,30 +44,29 @@ function methodOf(error: object, name: string): unknown {
 }
 
 /**
- * Changes a thrown object's prototype so that `instanceof` is false for its classes that don't extend Error. A replay
- * can't recognize those classes, and the first run must take the same branch as a replay. The object keeps its fields
- * and methods.
+ * A replay can't recognize the classes that don't extend Error, and might take another branch than the first run. So
+ * `instanceof` throws if it finds that a step's error has such a class. It must not fail the job by itself, because
+ * `util.inspect` makes the same test for every error that is logged, and ignores the exception.
  */
-function leaveUnknowableClasses(thrown: object): void {
-  const prototypes = prototypesOf(thrown);
-  const classes = prototypes.flatMap((prototype) => classOf(prototype) ?? []);
-  const [unknowable] = classes;
-  if (unknowable === undefined || Array.isArray(thrown) || classes.some((it) => it.name === 'DOMException')) return;
-  if (replayedClassNames.has(thrown) || extendsError(unknowable)) return;
-  const kept = prototypes.findIndex((prototype) => extendsError(classOf(prototype)));
-  const left = kept < 0 ? prototypes : prototypes.slice(0, kept);
-  const standIn = Object.create(Reflect.getPrototypeOf(left.at(-1) ?? thrown)) as object;
-  for (const prototype of left.toReversed()) {
-    for (const key of Reflect.ownKeys(prototype).filter((it) => it !== 'constructor')) {
-      Object.defineProperty(standIn, key, { ...Object.getOwnPropertyDescriptor(prototype, key), configurable: true });
-    }
+function guardUnknowableClasses(thrown: object): void {
+  const classes = prototypesOf(thrown).flatMap((prototype) => classOf(prototype) ?? []);
+  if (Array.isArray(thrown) || classes.some((it) => it.name === 'DOMException')) return;
+  for (const unknowable of classes.filter((it) => !extendsError(it))) {
+    if (Reflect.get(unknowable, Symbol.hasInstance) !== ordinaryHasInstance) continue;
+    Object.defineProperty(unknowable, Symbol.hasInstance, {
+      value: refuseStepError,
+      configurable: true,
+      writable: true,
+    });
   }
-  Reflect.setPrototypeOf(thrown, standIn);
-  warnAs(
-    'error-classes',
-    'SYNOD_VALUE_CHANGED',
-    `step error ${unknowable.name}`,
-    `\`instanceof ${unknowable.name}\` is false for the error of a step, because a replay recognizes only classes that are declared with \`extends Error\`: test the error's name or code, or catch it inside the step`,
+}
+
+function refuseStepError(this: { readonly name: string }, value: unknown): boolean {
+  if (!ordinaryHasInstance.call(this, value)) return false;
+  const hasHandlerEnded = stepErrors.get(value as object);
+  if (hasHandlerEnded === undefined || hasHandlerEnded()) return true;
+  throw new DurableStepError(
+    `the handler tests the error of a step with \`instanceof ${this.name}\`, but a replay recognizes only classes that are declared with \`extends Error\`: test the error's name or code, or catch it inside the step (safeguard error-classes)`,
   );
 }
 
