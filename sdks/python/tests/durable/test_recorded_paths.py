@@ -49,10 +49,11 @@ def test_a_retry_keeps_a_failed_call_after_which_a_step_was_stopped() -> None:
 
 
 @pytest.mark.parametrize(
-    ("replayed", "priority", "warnings"), [([4, 1, 2], 1, 0), ([4, 9, 2], 1, 1), ([4, 1, 2], 2, 1)]
+    ("replayed", "priority", "results", "warnings"),
+    [([4, 1, 2], 1, [0.25, 1.0, 0.5], 0), ([4, 9, 1], 1, [0.25, 0.5, 1.0], 1), ([4, 1, 2], 2, [0.25, 1.0, 0.5], 1)],
 )
 def test_call_all_matches_its_jobs_in_any_order_and_warns_of_a_changed_one(
-    replayed: list[int], priority: int, warnings: int
+    replayed: list[int], priority: int, results: list[float], warnings: int
 ) -> None:
     @synod.task
     def invert_all() -> None:
@@ -62,8 +63,18 @@ def test_call_all_matches_its_jobs_in_any_order_and_warns_of_a_changed_one(
         context.log(context.call_all("all", map(task.job, numbers)))
 
     log = log_of(invert_all.job())
-    assert "[0.25, 1.0, 0.5]" in log
+    assert str(results) in log
     assert log.count("warning") == warnings
+
+
+def test_call_all_fails_if_a_new_job_would_get_the_result_of_another() -> None:
+    @synod.task
+    def invert_all() -> None:
+        context = synod.current_context()
+        context.call_all("all", map(invert.job, [1, 2, 3] if context.attempt == 1 else [2, 3, 4]))
+
+    with pytest.raises(synod.JobFailedError, match="'all' was recorded without the job at index 2"):
+        TestClient().run(invert_all.job())
 
 
 def test_an_unused_entry_is_reported_in_both_logs(caplog: pytest.LogCaptureFixture) -> None:

@@ -36,6 +36,11 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
   const { submitMiddleware, journalVersion, hasStore } = run.host;
   const listed = jobs.map(fingerprintOf);
   const match = matchJobs(listed, stored?.entry.children ?? []);
+  if (match.newJobIndex !== undefined) {
+    run.fail(
+      `"${name}" was recorded without the job at index ${match.newJobIndex}, which would get another job's result: build the list from the payload and the results of steps`,
+    );
+  }
   if (match.changedJobs > 0) {
     run.host.warn(
       `the call "${name}" differs from its record in the handler, payload or options of ${match.changedJobs} of its ${jobs.length} jobs, which get the results of the recorded jobs: compute what varies in a step`,

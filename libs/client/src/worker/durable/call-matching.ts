@@ -13,6 +13,8 @@ export interface CallMatch {
   readonly storedIndexes: readonly number[];
   /** How many listed jobs have a stored job with another handler, payload or options. */
   readonly changedJobs: number;
+  /** The index of a listed job that matches no stored job, while the stored job at that index belongs to another. */
+  readonly newJobIndex?: number | undefined;
 }
 
 /** Returns a hash of a job's handler and payload, followed by a hash of its options. */
@@ -35,8 +37,8 @@ function withSortedKeys(_key: string, value: unknown): unknown {
 }
 
 /**
- * Pairs equal jobs first, then jobs that differ only in their options, and then the rest, each in order. A call that was
- * stored without fingerprints is matched by position.
+ * Pairs equal jobs first, then jobs that differ only in their options, each in order. The rest are matched by position,
+ * as is a call that was stored without fingerprints.
  */
 export function matchJobs(fingerprints: readonly string[], stored: readonly WireCalledJob[]): CallMatch {
   const storedIndexes = [...fingerprints.keys()];
@@ -60,8 +62,8 @@ export function matchJobs(fingerprints: readonly string[], stored: readonly Wire
   pairByPrefix(2 * HASH_CHARACTERS);
   const changedJobs = unpairedListed.size;
   pairByPrefix(HASH_CHARACTERS);
-  pairByPrefix(0);
-  return { storedIndexes, changedJobs };
+  const newJobIndex = [...unpairedListed.keys()].find((index) => !unpairedStored.has(index));
+  return { storedIndexes, changedJobs, newJobIndex };
 }
 
 /** Rearranges values that are in the order of the listed jobs. */

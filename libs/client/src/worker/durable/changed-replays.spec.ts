@@ -4,22 +4,32 @@ import { clientOf, double, finish, program, unavailable } from './programs.spec-
 const warnings = collectWarnings();
 
 it.each([
-  { replayed: [3, 1, 2], priority: 1, warningCount: 0 },
-  { replayed: [3, 9, 2], priority: 1, warningCount: 1 },
-  { replayed: [3, 1, 2], priority: 2, warningCount: 1 },
+  { replayed: [3, 1, 2], priority: 1, results: [6, 2, 4], warningCount: 0 },
+  { replayed: [3, 9, 1], priority: 1, results: [6, 4, 2], warningCount: 1 },
+  { replayed: [3, 1, 2], priority: 2, results: [6, 2, 4], warningCount: 1 },
 ])(
   'callAll matches the list $replayed of priority $priority with the jobs that it created for 1, 2 and 3',
-  async ({ replayed, priority, warningCount }) => {
+  async ({ replayed, priority, results, warningCount }) => {
     const client = clientOf(({ attempt, callAll }) => {
       const options = { priority: attempt === 1 ? 1 : priority };
       const jobs = (attempt === 1 ? [1, 2, 3] : replayed).map((item) => double.job(item, options));
       // A process warns only once of each name.
       return callAll(`all of priority ${priority}`, jobs);
     });
-    expect(await client.run(program.job())).toEqual([6, 2, 4]);
+    expect(await client.run(program.job())).toEqual(results);
     expect(warnings).toHaveLength(warningCount);
   },
 );
+
+it('a replayed callAll fails the job if a new job would get the result of a job at another index', async () => {
+  const client = clientOf(({ attempt, callAll }) => {
+    const jobs = (attempt === 1 ? [1, 2, 3] : [2, 3, 4]).map((item) => double.job(item));
+    return callAll('all', jobs);
+  });
+  const job = await finish(client);
+  expect(job.state).toBe('failed');
+  expect(job.attempts.at(-1)?.message).toContain('"all" was recorded without the job at index 2');
+});
 
 it('an attempt that succeeds with an entry unused warns, even if it makes no durable call', async () => {
   await finish(clientOf(({ attempt, sleep }) => (attempt === 1 ? sleep('removed', 1) : undefined)));

@@ -102,7 +102,13 @@ def _stored_order(entry: Entry | None, prints: Sequence[str], journal: Journal) 
     """Returns, for each stored child, the index of its job in the present list."""
     if entry is None or entry.is_cancelled or not all(child.fingerprint for child in entry.children):
         return range(len(prints))
-    order, changed = fingerprints.match([child.fingerprint for child in entry.children], prints)
+    try:
+        order, changed = fingerprints.match([child.fingerprint for child in entry.children], prints)
+    except fingerprints.NewJob as new:
+        raise journal.fail(
+            f"{entry.name!r} was recorded without the job at index {new.index}, which would get another job's result: "
+            "build the list from the payload and the results of steps"
+        ) from None
     if changed:
         journal.context._warn(
             f"{changed} of the {len(prints)} jobs of {entry.name!r} differ in handler, payload or options from the "

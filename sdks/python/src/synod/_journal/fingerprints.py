@@ -30,11 +30,18 @@ def _payload_of(call: Mapping[str, Any]) -> object:
         return {"base64": base64.b64encode(data).decode()}
 
 
+class NewJob(Exception):
+    """A present job matches no stored job, and the stored job at its index belongs to another."""
+
+    def __init__(self, index: int) -> None:
+        self.index = index
+
+
 def match(stored: Sequence[str], present: Sequence[str]) -> tuple[list[int], int]:
-    """Returns the index of the present job for each stored one, and how many pairs differ."""
+    """Returns the index of the present job for each stored one, and how many pairs differ. Raises NewJob."""
     pairs: dict[int, int] = {}
-    # Equal jobs are paired first, then those that differ only in options, and then the rest, each time in order.
-    for length in (2 * _HALF_CHARACTERS, _HALF_CHARACTERS, 0):
+    # Equal jobs are paired first, then those that differ only in options, each time in order.
+    for length in (2 * _HALF_CHARACTERS, _HALF_CHARACTERS):
         unpaired: dict[str, deque[int]] = defaultdict(deque)
         taken = set(pairs.values())
         for index, fingerprint in enumerate(present):
@@ -43,6 +50,11 @@ def match(stored: Sequence[str], present: Sequence[str]) -> tuple[list[int], int
         for position, fingerprint in enumerate(stored):
             if position not in pairs and (candidates := unpaired[fingerprint[:length]]):
                 pairs[position] = candidates.popleft()
+    # The rest are matched by position.
+    for index in sorted(set(range(len(present))) - set(pairs.values())):
+        if index in pairs:
+            raise NewJob(index)
+        pairs[index] = index
     changed = sum(stored[old] != present[new] for old, new in pairs.items())
     return [pairs[position] for position in range(len(stored))], changed
 
