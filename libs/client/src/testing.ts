@@ -37,6 +37,7 @@ import type { JobSpec, LogOptions } from './types.js';
 import type { WaitOptions } from './waiting/wait.js';
 import type { WorkerEvents } from './worker/core/attempt-events.js';
 import { handlersByName, type WorkerHandlers } from './worker/handlers/handlers.js';
+import { checkOptionNames } from './worker/option-names.js';
 import { testClientSafeguards, type SafeguardName } from './worker/safeguards/all.js';
 
 export interface TestClientOptions {
@@ -54,6 +55,14 @@ export interface TestClientOptions {
   readonly disableSafeguards?: readonly SafeguardName[] | 'all' | undefined;
 }
 
+const OPTION_NAMES = {
+  handlers: true,
+  middleware: true,
+  submitMiddleware: true,
+  interruptSteps: true,
+  disableSafeguards: true,
+} as const;
+
 /**
  * A client for tests that needs no cluster: it runs the jobs' handlers in this process. Payloads, results, errors, logs
  * and retries behave as they do with a cluster that has a value store. Delays, snoozes and backoff are skipped, and queue limits have no effect.
@@ -68,6 +77,7 @@ export class TestClient extends SynodClient {
   private readonly jobs: TestJobs;
 
   constructor(options: TestClientOptions = {}) {
+    checkOptionNames('a test client', options, OPTION_NAMES);
     const { handlers = {}, middleware, submitMiddleware, interruptSteps = false, disableSafeguards } = options;
     super({ submitMiddleware }, { channels: new NoChannels() });
     this.jobs = new TestJobs(withMiddleware(handlersByName(handlers), middleware), {

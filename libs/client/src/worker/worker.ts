@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { CAPACITY_MAX } from '@synod/wire';
-import { addressesOr, warnOfSingleAddress } from '../connection/addresses.js';
+import { addressesOr } from '../connection/addresses.js';
 import { callGuarded } from '../callbacks.js';
 import type { ClientSecurity } from '../connection/channels.js';
 import { clientError, invalidOption, type SynodClientError } from '../errors.js';
@@ -11,6 +11,7 @@ import type { SubmitMiddleware } from '../middleware/submissions.js';
 import { systemTime } from '../system-time.js';
 import type { KeepPolicy } from '../generated/input-types.js';
 import type { Resources } from '../types.js';
+import { isUnset } from '../values/plain.js';
 import { refusedValue } from '../values/text-of.js';
 import { AttemptEvents, type WorkerEvents } from './core/attempt-events.js';
 import { runOutsideAttempts } from './core/attempt-scope.js';
@@ -18,6 +19,7 @@ import { logOutputOf, type LogOutput } from './core/log-output.js';
 import { ProcessHooks } from './core/process-hooks.js';
 import { Session, type SessionOptions } from './core/session.js';
 import { handlersByName, type WorkerHandlers } from './handlers/handlers.js';
+import { checkOptionNames } from './option-names.js';
 import { workerSafeguards, type SafeguardName } from './safeguards/all.js';
 import { credentialsOf, type Credentials } from '../sso/credentials.js';
 import { checked } from '../convert/checks.js';
@@ -79,6 +81,29 @@ export interface SynodWorkerOptions {
   readonly isAdapter?: boolean;
 }
 
+const OPTION_NAMES = {
+  handlers: true,
+  addresses: true,
+  security: true,
+  token: true,
+  identityTokenFile: true,
+  workerId: true,
+  capacity: true,
+  prefetch: true,
+  labels: true,
+  resources: true,
+  keep: true,
+  middleware: true,
+  submitMiddleware: true,
+  onStart: true,
+  onStop: true,
+  log: true,
+  maxBlockedMs: true,
+  disableSafeguards: true,
+  onDisconnected: true,
+  isAdapter: true,
+} as const;
+
 /**
  * A worker that runs handlers for jobs. It reconnects indefinitely, and keeps its attempts across reconnections. It
  * stops only when `stop` is called, a newer worker registers with the same id, or the cluster rejects its credentials
@@ -100,7 +125,7 @@ export class SynodWorker {
   private started: Promise<void> | undefined;
 
   constructor(options: SynodWorkerOptions) {
-    warnOfSingleAddress(options);
+    checkOptionNames('a worker', options, OPTION_NAMES);
     this.workerId = options.workerId ?? `${hostname()}-${randomUUID().slice(0, 8)}`;
     this.hooks = new ProcessHooks(options.onStart, options.onStop);
     const addresses = addressesOr(options.addresses);
@@ -199,7 +224,13 @@ export class SynodWorker {
    *
    * Call it again with a shorter `graceMs` to hurry a stop that is under way. The earliest deadline applies.
    */
-  async stop({ graceMs }: { readonly graceMs?: number } = {}): Promise<void> {
+  async stop(options: { readonly graceMs?: number } = {}): Promise<void> {
+    const { graceMs } = options;
+    if (!isUnset(graceMs) && (typeof graceMs !== 'number' || Number.isNaN(graceMs))) {
+      throw invalidOption('graceMs', `graceMs is a number of milliseconds, not ${refusedValue(graceMs)}`);
+    }
+    // As a listener of a signal, this method gets the signal's name, which is no setting.
+    if (typeof options !== 'string') checkOptionNames('stop', options, { graceMs: true });
     this.isStopping = true;
     // If a handler stops its own worker, `onStop` and its errors still belong to the program.
     runOutsideAttempts(() => this.session.stop(graceMs));
