@@ -72,6 +72,21 @@ def test_a_direct_call_has_a_context_that_ends_with_the_call() -> None:
         synod.current_context()
 
 
+def test_a_direct_call_refuses_a_durable_sleep_that_only_a_test_may_skip() -> None:
+    charges = []
+
+    @synod.task
+    def charge_after_trial() -> None:
+        synod.current_context().sleep("trial", timedelta(days=30))
+        charges.append("charged")
+
+    with pytest.raises(synod.DurableStepError, match="need a job"):
+        charge_after_trial()
+    assert charges == []
+    run_handler(charge_after_trial.job())
+    assert charges == ["charged"]
+
+
 def test_run_handler_takes_a_job_or_the_arguments_by_name() -> None:
     context = synod.Context(job_id="j7")
     assert run_handler(add, {"x": 1}) == run_handler(add.job(1)) == 11

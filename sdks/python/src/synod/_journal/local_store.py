@@ -17,11 +17,13 @@ from synod._journal.entries import (
     answered,
 )
 from synod._journal.stored_results import StoredResults
-from synod._warnings import warn_once
 
 
 class LocalStore:
-    """Serves a context that a test has built, and a task that is called directly. Steps run, and sleeps are skipped."""
+    """Serves a context that a test has built, and a task that is called directly.
+
+    Steps run. Only a test's context skips sleeps, and all other waits are refused.
+    """
 
     entries: Sequence[Entry] = ()
     is_secret = False
@@ -52,9 +54,7 @@ class LocalStore:
     def write(self, write: Write) -> Future[Answer]:
         if isinstance(write, StepWrite | CaughtWrite | PublishWrite | PatchWrite):
             return answered(Answer("accepted"))
-        if isinstance(write, SleepWrite):
-            if self.scope.startswith("direct-"):
-                warn_once("direct sleep", f"a task that is called directly skips its sleep {write.name!r}: use `delay`")
+        if isinstance(write, SleepWrite) and not self.scope.startswith("direct-"):
             return answered(Answer("accepted", entry=Entry(write.name, "sleep", "succeeded")))
-        advice = "messages, signals and calls need a job: submit one, in a test to synod.testing.TestClient"
+        advice = "sleeps, messages, signals and calls need a job: submit one, in a test to synod.testing.TestClient"
         return answered(Answer("refused", advice))
