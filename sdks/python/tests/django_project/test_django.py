@@ -47,7 +47,7 @@ def test_the_checks_name_the_mistakes_in_tasks_although_nothing_imports_the_task
         'TASKS["keys"] = {**TASKS["default"], "QUEUES": ["default"], "QUEUE": "mail", "OPTIONS": {"retries": 3}}',
     )
     report = manage(project, "check", status=1)
-    assert sorted(re.findall(r"\(synod\.(\w+)\)", report)) == ["E003", "E004", "E005", "E005", "W005"]
+    assert sorted(re.findall(r"\(synod\.(\w+)\)", report)) == ["E003", "E004", "E005", "E005", "E009"]
     assert "TASKS['default']['QUEUES'] has 'bulk mail'" in report
 
 

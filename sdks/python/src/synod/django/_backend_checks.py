@@ -25,7 +25,7 @@ def check_entry(alias: str, entry: Mapping[str, Any]) -> Iterator[checks.CheckMe
     for key in entry:
         if key not in _KEYS:
             message = f"{setting}[{key!r}] has no effect."
-            yield checks.Warning(message, "SynodBackend reads only BACKEND and QUEUES.", id="synod.W005")
+            yield checks.Error(message, "SynodBackend reads only BACKEND and QUEUES.", id="synod.E009")
     queues = entry.get("QUEUES", ())
     if isinstance(queues, str) and queues:
         message = f"{setting}['QUEUES'] must be a list of names, not a string."

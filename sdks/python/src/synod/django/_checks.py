@@ -1,5 +1,6 @@
 """System checks, which `manage.py check`, `runserver`, `test` and `synod_worker` run."""
 
+import os
 import sys
 from collections.abc import Callable
 from typing import Any, cast
@@ -41,9 +42,13 @@ def check_settings(**_: Any) -> list[checks.CheckMessage]:
     given = _settings.read()
     messages: list[checks.CheckMessage] = []
     for key in _settings.RULES:
-        if hasattr(settings, f"SYNOD_{key}") and key not in getattr(settings, "SYNOD", {}):
+        name = f"SYNOD_{key}"
+        value = getattr(settings, name, None)
+        # The environment variable of the same name does have an effect, and a setting may only be its copy.
+        is_copy = key in _settings.CONNECTION_KEYS and str(value) == os.environ.get(name)
+        if value and not is_copy and key not in getattr(settings, "SYNOD", {}):
             hint = f'Write SYNOD = {{"{key}": ...}}.'
-            messages.append(checks.Warning(f"The setting SYNOD_{key} has no effect.", hint, id="synod.W001"))
+            messages.append(checks.Error(f"The setting {name} has no effect.", hint, id="synod.E008"))
     if "EAGER" not in given and getattr(settings, "CELERY_TASK_ALWAYS_EAGER", False):
         message = "CELERY_TASK_ALWAYS_EAGER doesn't apply to Synod's tasks, which are sent to the cluster."
         messages.append(checks.Warning(message, 'Set SYNOD["EAGER"] to True or False.', id="synod.W002"))

@@ -10,6 +10,7 @@ from django.core.cache import caches
 from django.db import DatabaseError, InterfaceError, close_old_connections, connections, reset_queries
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
+from django.db.transaction import TransactionManagementError
 from django.utils import timezone, translation
 
 import synod
@@ -33,7 +34,9 @@ def install() -> None:
 def _around_attempt(context: synod.Context, next: Callable[[], Any]) -> Any:
     _begin_attempt()
     try:
-        return next()
+        result = next()
+        _refuse_uncommitted_writes()
+        return result
     finally:
         _end_attempt(keep_connections=True)
 
@@ -45,6 +48,7 @@ async def _around_async_attempt(context: synod.Context, next: Callable[[], Await
         # Inside `finally`, sync_to_async would add its own frames to the task's traceback.
         try:
             result, error = await next(), None
+            await sync_to_async(_refuse_uncommitted_writes)()
         except BaseException as raised:
             result, error = None, raised
         await sync_to_async(_end_attempt)(keep_connections=False)
@@ -80,6 +84,28 @@ def _begin_attempt() -> None:
     _this_thread.runs_attempts = True
     reset_queries()
     close_old_connections()
+
+
+def _refuse_uncommitted_writes() -> None:
+    """Call it when the handler has returned. Its job must not succeed if the attempt's end rolls its writes back."""
+    for connection in connections.all(initialized_only=True):
+        if _has_open_transaction(connection) and not _has_only_read(connection):
+            raise TransactionManagementError(
+                f"the job returned without committing its transaction on database {connection.alias!r}, so its writes "
+                "are rolled back: use `with transaction.atomic()`, or call transaction.commit()"
+            )
+
+
+def _has_only_read(connection: Any) -> bool:
+    """Outside autocommit mode, any query begins a transaction in Postgres, which gives it an id at its first write."""
+    if connection.vendor != "postgresql" or connection.in_atomic_block:
+        return False
+    try:
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT txid_current_if_assigned()")
+            return cursor.fetchone()[0] is None
+    except (DatabaseError, InterfaceError):
+        return False
 
 
 def _end_attempt(*, keep_connections: bool) -> None:

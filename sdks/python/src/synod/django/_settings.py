@@ -15,7 +15,7 @@ DEFAULT_DEADLINE = timedelta(seconds=10)
 WORKER_ID_VARIABLE = "SYNOD_DJANGO_WORKER_ID"
 """How `synod_worker` tells its processes the id of their worker."""
 
-_CONNECTION_KEYS = ("ADDRESS", "TOKEN", "IDENTITY_TOKEN_FILE", "TLS_CA", "TLS_CERT", "TLS_KEY", "INSECURE")
+CONNECTION_KEYS = ("ADDRESS", "TOKEN", "IDENTITY_TOKEN_FILE", "TLS_CA", "TLS_CERT", "TLS_KEY", "INSECURE")
 
 
 class _Rule(NamedTuple):
@@ -75,7 +75,7 @@ def is_eager() -> bool:
 
 def client_arguments() -> dict[str, Any]:
     given = read()
-    connection = {key.lower(): given[key] for key in _CONNECTION_KEYS if key in given}
+    connection = {key.lower(): given[key] for key in CONNECTION_KEYS if key in given}
     return {**connection, "deadline": given.get("DEADLINE", DEFAULT_DEADLINE)}
 
 
@@ -84,6 +84,6 @@ def as_variables() -> dict[str, str]:
     given = read()
     return {
         f"SYNOD_{key}": ",".join(given[key]) if _is_list_of_strings(given[key]) else str(given[key])
-        for key in _CONNECTION_KEYS
+        for key in CONNECTION_KEYS
         if key in given
     }

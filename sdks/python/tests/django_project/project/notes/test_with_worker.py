@@ -54,15 +54,24 @@ class Worker(TestCase):
         self.assertEqual([run(writing.count.job(text)) for text in ("refused step", "accepted step")], [0, 1])
 
     def test_a_job_gets_nothing_that_the_one_before_has_left(self) -> None:
-        run(writing.leave_state_behind.job())
+        self.assert_fails_uncommitted(writing.leave_state_behind.job())
         self.assertEqual(run(writing.describe_state.job()), ["en-us", "UTC", False, 0])
         run(writing.write.job(["committed"]))
         self.assertEqual(run(writing.describe_state.job()), ["en-us", "UTC", False, 0])
         self.assertEqual([run(writing.count.job(text)) for text in ("committed", "never committed")], [1, 0])
 
     def test_a_coroutine_behind_a_plain_wrapper_leaves_no_transaction_open(self) -> None:
-        run(writing.leave_transaction_behind_wrapper.job())
+        self.assert_fails_uncommitted(writing.leave_transaction_behind_wrapper.job())
         self.assertEqual(run(writing.count_behind_wrapper.job("never committed")), 0)
+
+    def test_a_job_outside_autocommit_mode_succeeds_only_if_it_commits_its_writes(self) -> None:
+        self.assert_fails_uncommitted(writing.write_by_hand.job("forgotten", commits=False))
+        run(writing.write_by_hand.job("by hand", commits=True))
+        self.assertEqual([run(writing.count.job(text)) for text in ("by hand", "forgotten")], [1, 0])
+
+    def assert_fails_uncommitted(self, job: synod.HandlerJob[Any]) -> None:
+        with self.assertRaisesRegex(synod.JobFailedError, "without committing its transaction on database 'default'"):
+            run(job)
 
 
 class Backend(TestCase):

@@ -1,3 +1,4 @@
+import os
 from datetime import timedelta
 from functools import partial
 from typing import Any
@@ -255,6 +256,12 @@ class Settings(SimpleTestCase):
         for given, advice in mistakes:
             with self.subTest(given), override_settings(**given):
                 self.assertIn(advice, "".join(message.msg for message in checks.run_checks(tags=["synod"])))
+
+    @override_settings(SYNOD_ADDRESS="127.0.0.1:7501")
+    def test_a_setting_without_effect_is_an_error_unless_it_copies_a_variable(self) -> None:
+        self.assertEqual([message.id for message in checks.run_checks() if message.is_serious()], ["synod.E008"])
+        with mock.patch.dict(os.environ, SYNOD_ADDRESS="127.0.0.1:7501"):
+            self.assertEqual(checks.run_checks(), [])
 
     def test_a_mistake_stops_a_submission_without_the_checks(self) -> None:
         with override_settings(SYNOD={"eager": True}), self.assertRaisesMessage(ImproperlyConfigured, "'EAGER'"):

@@ -56,6 +56,15 @@ def leave_state_behind() -> None:
 
 
 @synod.task
+def write_by_hand(text: str, commits: bool) -> None:
+    transaction.set_autocommit(False)
+    Note.objects.create(text=text)
+    if commits:
+        transaction.commit()
+    Note.objects.count()
+
+
+@synod.task
 def describe_state() -> list[object]:
     return [
         translation.get_language(),
