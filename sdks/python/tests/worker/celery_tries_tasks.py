@@ -1,6 +1,7 @@
 """A Celery application without a result backend. Its tasks note their runs and failures in the file `notes`."""
 
 import os
+import signal
 import time
 from pathlib import Path
 from typing import Any
@@ -28,12 +29,24 @@ def note_revocation(request: Any, **_: object) -> None:
     note(request.id, "revoked")
 
 
+def wait_at(gate: str) -> None:
+    while not Path(gate).exists():
+        time.sleep(0.02)
+
+
+if os.environ.get("RECEIVER_GATE"):
+
+    @signals.task_received.connect
+    def wait_in_receiver(request: Any, **_: object) -> None:
+        note(request.id, "received")
+        wait_at(os.environ["RECEIVER_GATE"])
+
+
 def _work(self: Any, gate: str = ".", retries: int = 0, revokes: str | None = None, crashes: bool = False) -> None:
     note(self.request.id, "redelivered" if self.request.delivery_info["redelivered"] else "ran")
     if revokes:
         app.control.revoke(revokes)
-    while not Path(gate).exists():
-        time.sleep(0.02)
+    wait_at(gate)
     if crashes:
         os._exit(1)
     if self.request.retries < retries:
@@ -43,6 +56,26 @@ def _work(self: Any, gate: str = ".", retries: int = 0, revokes: str | None = No
 app.task(name="early", bind=True)(_work)
 app.task(name="late", bind=True, acks_late=True)(_work)
 app.task(name="limited", bind=True, shared=False, acks_late=True, rate_limit="2/s")(_work)
+
+
+class InterruptedRequest(Request):
+    """The first process that decodes the task waits at the task's gate, or is killed if there is none."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if self.id not in Path("notes").read_text():
+            note(self.id, "decoding")
+            if self.kwargs.get("gate") is None:
+                os.kill(os.getpid(), signal.SIGKILL)
+            wait_at(self.kwargs["gate"])
+
+
+app.task(name="interrupted", bind=True, Request=InterruptedRequest)(_work)
+
+
+@app.task(name="set_limit")
+def set_limit() -> None:
+    app.tasks["early"].rate_limit = "1/h"
 
 
 class FaultyRequest(Request):

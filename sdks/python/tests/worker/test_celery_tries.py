@@ -142,7 +142,7 @@ def test_a_task_costs_no_request_and_at_most_one_entry_for_its_start(project: Pr
     assert requests < 0.1 * BACKLOG
     # As for native jobs, each sweep may report starts, and the leader sometimes assigns in an entry of its own.
     overhead = sweeps + 2 * given_back + 0.2 * BACKLOG
-    # How many starts share an entry with an end depends on the machine's speed. test_early_starts.py checks that.
+    # How many starts share an entry with an end depends on the machine's speed. test_runner_needs.py checks that.
     assert entries < BACKLOG + writes * BACKLOG + overhead
 
 
@@ -180,7 +180,7 @@ def test_a_revocation_stops_a_later_task_a_prefetched_one_and_a_retry(project: P
 
 
 @pytest.mark.parametrize("event", ["crash", "shutdown", "wait", "purge"])
-def test_a_task_whose_start_was_recorded_early_fails_only_if_its_worker_is_lost(project: Project, event: str) -> None:
+def test_prefetched_tasks_are_not_harmed_by_what_happens_to_the_running_one(project: Project, event: str) -> None:
     project.send_backlog(["early"] * 40)
     ahead = project.send("early", gate="release", crashes=event == "crash")
     behind = project.send_backlog(["early"] * 8)
@@ -199,6 +199,74 @@ def test_a_task_whose_start_was_recorded_early_fails_only_if_its_worker_is_lost(
     assert notes[ahead] == (["ran", "WorkerLostError"] if event == "crash" else ["ran"])
     assert [notes[task_id] for task_id in behind] == [[] if event == "purge" else ["ran"]] * len(behind)
     assert {len(job.attempts) for job in jobs if job.spec["unique_key"] in behind} == {0 if event == "purge" else 1}
+
+
+@pytest.mark.parametrize("slots", [["--processes=2"], ["--concurrency=2"]])
+def test_a_worker_that_is_killed_in_a_backlog_fails_only_the_tasks_that_it_runs(
+    project: Project, slots: list[str]
+) -> None:
+    # A worker that comes back under its id shows at once that its attempts are lost.
+    arguments = ["--celery=celery_tries_tasks:app", f"--queues={project.queue}", f"--id={project.queue}", *slots]
+    others = project.send_backlog(["early"] * 40)
+    running = [project.send("early", gate="release") for _ in range(2)]
+    others += project.send_backlog(["early"] * 10)
+    worker = project.spawn(*arguments)
+    until(lambda: project.notes().keys() >= set(running))
+    until(lambda: project.client.count(queue=project.queue, states=["succeeded"]).total == 40)
+    worker.kill()
+    exit_status(worker)
+    project.spawn(*arguments)
+    project.finished_jobs()
+    assert project.notes() == {
+        **{task_id: ["ran"] for task_id in others},
+        **{task_id: ["ran", "WorkerLostError"] for task_id in running},
+    }
+
+
+@pytest.mark.parametrize("slots", ["--processes=1", "--concurrency=2"])
+def test_a_task_runs_later_if_its_process_dies_after_the_record_and_before_the_task(
+    project: Project, slots: str
+) -> None:
+    project.start_worker(slots)
+    task_id = project.send("interrupted")
+    (job,) = project.finished_jobs()
+    assert [attempt.error_type for attempt in job.attempts] == ["notStarted", ""]
+    assert project.notes()[task_id] == ["decoding", "redelivered"]
+
+
+def test_a_task_runs_later_if_a_cold_shutdown_comes_after_the_record_and_before_the_task(project: Project) -> None:
+    worker = project.start_worker()
+    task_id = project.send("interrupted", gate="release")
+    project.await_notes(1)
+    worker.send_signal(signal.SIGQUIT)
+    assert exit_status(worker) == 0
+    project.release()
+    project.start_worker()
+    project.finished_jobs()
+    assert project.notes()[task_id] == ["decoding", "redelivered"]
+
+
+def test_a_task_runs_later_if_its_worker_is_killed_in_a_receiver_of_task_received(project: Project) -> None:
+    project.client.queues.set(project.queue, lost_after=timedelta(seconds=5))
+    worker = project.start_worker(RECEIVER_GATE="release")
+    task_id = project.send("early")
+    project.await_notes(1)
+    worker.kill()
+    project.start_worker(RECEIVER_GATE=".")
+    project.finished_jobs()
+    assert project.notes()[task_id] == ["received", "received", "ran"]
+
+
+def test_a_task_has_no_open_start_while_it_waits_for_a_rate_limit_that_was_set_late(project: Project) -> None:
+    project.start_worker()
+    project.send("set_limit")
+    first, second = project.send("early"), project.send("early")
+    until(lambda: list(project.client.list(unique_key=second, states=["waiting"])))
+    assert project.notes() == {first: ["ran"]}
+    (job,) = project.client.list(unique_key=second)
+    journal = project.client.get(job.job_id).journal
+    assert journal
+    assert [entry.name for entry in journal.entries] == ["start of try 1", "try 1"]
 
 
 def test_cancellations_in_another_queue_cost_a_worker_no_requests(project: Project) -> None:
@@ -341,7 +409,7 @@ def test_kills_and_silences_lose_no_task_and_repeat_only_those_with_acks_late(tm
     notes = project.notes()
     failed = [job for job in jobs if job.state != "succeeded"]
     print(f"{len(failed)} tasks failed, and {sum('redelivered' in it for it in notes.values())} were redelivered")
-    assert all(lost <= 2 * slots for lost in Counter(job.attempts[-2].worker_incarnation for job in failed).values())
+    assert all(lost <= slots for lost in Counter(job.attempts[-2].worker_incarnation for job in failed).values())
     assert all("WorkerLostError" in notes[job.spec["unique_key"]] for job in failed)
     for early in task_ids[::2]:
         assert sorted(notes[early]) in (["ran"], ["WorkerLostError", "ran"], ["WorkerLostError"])

@@ -22,6 +22,7 @@ from kombu.serialization import prepare_accept_content
 import synod
 from synod.celery._event_record import EventRecord
 from synod.celery._limits import hard_limit_seconds, time_limits
+from synod.celery._logging import log_receipt
 from synod.celery._messages import TaskMessage
 from synod.celery._transport import publisher
 
@@ -45,13 +46,21 @@ class Delivery:
             raise
         if events is not None:
             self._request.send_event = events.add
+        self._is_received = False
+
+    def receive(self) -> None:
+        """Logs the task and sends `task_received`, unless this delivery has already done so."""
+        if not self._is_received:
+            self._is_received = True
+            log_receipt(self._request)
+            signals.task_received.send(sender=self._worker.consumer, request=self._request)
 
     def run(self) -> BaseException | None:
         request = self._request
         if request.expires and request.maybe_expire():
             self.report_revocation()
             return TaskRevokedError("expired")
-        signals.task_received.send(sender=self._worker.consumer, request=request)
+        self.receive()
         request.on_accepted(os.getpid(), time.monotonic())
         args, kwargs, embedded = request.message.payload
         fields = {**request.request_dict, **(embedded or {}), "is_eager": False}

@@ -92,7 +92,7 @@ def has_rate_limit(task: Any) -> bool:
     return bool(task.rate_limit) and not task.app.conf.worker_disable_rate_limits
 
 
-def wait_for_rate_limit(task: Any, state: WorkerState, *, may_snooze: bool = True) -> None:
+def wait_for_rate_limit(task: Any, state: WorkerState) -> None:
     """Returns when this worker may start the task, or snoozes the job until a later turn."""
     if not has_rate_limit(task) or not (per_second := rate(task.rate_limit)):
         return
@@ -100,7 +100,7 @@ def wait_for_rate_limit(task: Any, state: WorkerState, *, may_snooze: bool = Tru
         now = time.monotonic()
         times = values.setdefault(f"rate of {task.name}", {"next_start": now, "next_turn": now})
         wait_seconds = max(times["next_start"] - now, 0)
-        may_start = wait_seconds <= _LONGEST_SLEEP_SECONDS or not may_snooze
+        may_start = wait_seconds <= _LONGEST_SLEEP_SECONDS
         if may_start:
             times["next_start"] = now + wait_seconds + 1 / per_second
         elif times["next_turn"] - now < _HORIZON_SECONDS:

@@ -4,7 +4,6 @@ import logging
 import sys
 from typing import Any
 
-from celery import signals
 from celery.app import trace
 from celery.app.defaults import DEFAULTS
 from celery.utils.log import ColorFormatter, LoggingProxy, get_logger, mlevel
@@ -21,12 +20,11 @@ def complete_logging(worker: Any, output: Output) -> None:
         # Celery logs to the original stderr, which can't tell the attempts of a shared process apart.
         if isinstance(handler, logging.StreamHandler) and handler.stream is sys.__stderr__:
             handler.setStream(output.stderr)
-    signals.task_received.connect(_log_receipt)
     if worker.redirect_stdouts and not worker._custom_logging:
         _redirect_output(mlevel(worker.redirect_stdouts_level), output)
 
 
-def _log_receipt(request: Any, **_: object) -> None:
+def log_receipt(request: Any) -> None:
     if _strategy.isEnabledFor(logging.INFO):
         data = {
             "id": request.id,

@@ -3,7 +3,10 @@
 The job's journal takes the place of the broker's acknowledgements. A try records its start before the task runs, and
 its end only if another try follows. So an attempt that finds a start without an end knows that the try was cut off,
 and lets Celery decide whether the task runs again. The first try of a task with `acks_late` may run twice anyway, so it
-records no start. The supervisor may record a first try's start in advance. ADR 0094 gives the reasons.
+records no start.
+
+A lost worker fails a task that has a recorded start, even if it has not begun. So whatever may take long comes before
+that record. If nothing has to, the supervisor writes it while this process decodes the task. ADR 0094 has the reasons.
 """
 
 import uuid
@@ -13,6 +16,7 @@ from datetime import datetime, timedelta, timezone
 from functools import partial
 from typing import Any
 
+from celery import signals
 from celery.exceptions import Retry, TaskRevokedError
 from kombu.utils import json
 
@@ -21,7 +25,7 @@ from synod.celery._delivery import Delivery
 from synod.celery._event_record import EventRecord
 from synod.celery._limit_keys import sending_for
 from synod.celery._limits import has_rate_limit, wait_for_rate_limit
-from synod.celery._messages import LIMIT_KEY_PROPERTY, TaskMessage, handler_name
+from synod.celery._messages import LIMIT_KEY_PROPERTY, TASK_LABELS, TaskMessage, handler_name
 from synod.celery._revocations import REVOCATIONS_QUEUE, is_revoked
 from synod.celery._transport import publisher
 from synod.celery._worker_state import WorkerState
@@ -34,20 +38,21 @@ _MAX_CHANGE_CHARACTERS = 2_048
 _MAX_DELAY = timedelta(days=365)
 # How often a crash is reported to Celery if the report itself fails, as it does while the result backend is down.
 _MAX_CRASH_REPORTS = 5
+_START_PREFIX = "start of try "
 
 
 def needs_of(app: Any) -> Needs:
     """Returns what the supervisor has to do for the tries of the application's tasks."""
     tasks = app.tasks.values()
-    recording = [task for task in tasks if not task.acks_late]
+    direct = [task for task in tasks if not (task.acks_late or has_rate_limit(task) or signals.task_received.receivers)]
+    (message_label,) = TASK_LABELS
     return Needs(
         may_prefetch=app.conf.worker_prefetch_multiplier != 1 and not app.conf.get("worker_disable_prefetch"),
         watched_queue=REVOCATIONS_QUEUE,
         journaled_handlers=frozenset(handler_name(task.name) for task in tasks),
-        start_recording_handlers=frozenset(handler_name(task.name) for task in recording),
-        # A task with a rate limit may be put off, which its recorded start would turn into a failure.
-        early_start_handlers=frozenset(handler_name(task.name) for task in recording if not has_rate_limit(task)),
-        start_step="start of try 1",
+        start_prefix=_START_PREFIX,
+        direct_start_handlers=frozenset(handler_name(task.name) for task in direct),
+        message_label=message_label,
     )
 
 
@@ -70,23 +75,26 @@ class Tries:
         assert isinstance(store, ClusterStore), "only a worker runs Celery's tasks"
         self._recorded = {entry.name for entry in store.entries}
         self._may_have_run = context.attempt > 1 and not store.was_only_deferred
-        self._is_start_recorded = store.is_start_recorded
+        self._start_answer = store.start_answer
         self._is_cleared = store.key_is_free
         """Whether the cluster has just shown that the attempt is current, and that the task is not revoked."""
         self._events = EventRecord()
         self._message = self._first_message(payload)
         self._number = 1
         self._is_revoked = False
+        self._delivery: Delivery | None = None
         self._next_message: TaskMessage | None = None
         self._error: BaseException | None = None
 
     def run(self) -> None:
+        publisher.set(self._publish)
         try:
             while self._error is None:
                 changes = json.loads(self._run_or_replay_try())
                 headers = self._message.headers | changes["headers"]
                 self._message = replace(self._message, headers=headers, is_redelivered=changes["is_redelivered"])
                 self._number += 1
+                self._delivery = None
         except _JobEnded as ended:
             error = ended.error
         else:
@@ -120,7 +128,13 @@ class Tries:
     def _run_or_replay_try(self) -> str:
         """Returns how the next try's message differs from this try's, or raises `_JobEnded`."""
         context, name = self._context, f"try {self._number}"
-        is_new = self._begin(name)
+        if not self._await_supervisors_start():
+            is_new = self._begin(name)
+        elif has_rate_limit(self._task):
+            # The limit was set after the worker's start. Only a try without a recorded start may wait for its turn.
+            return context.step(name, lambda: self._changes_to(self._message))
+        else:
+            is_new = True
         action = self._run_task if is_new else partial(self._recover, name, None)
         try:
             # With a retry policy, a crash fails the step instead of the job, and the next attempt gets StepFailed.
@@ -131,17 +145,22 @@ class Tries:
             f"crash of {name}", lambda: self._settle(action), retry={"max_attempts": _MAX_CRASH_REPORTS}
         )
 
+    def _await_supervisors_start(self) -> bool:
+        """Returns whether the supervisor has recorded this try's start."""
+        if self._start_answer is None or self._number > 1:
+            return False
+        delivery = self._decode()
+        if not self._message.has_expired:
+            delivery.receive()
+        return self._start_answer.result()
+
     def _begin(self, name: str) -> bool:
         """Returns False if the journal shows that the try has started in an earlier attempt."""
-        context, start = self._context, f"start of {name}"
+        context, start = self._context, f"{_START_PREFIX}{self._number}"
         if name in self._recorded:
             # A first try with acks_late gets its start only now, so that the journal is the same for every task.
             context.step(start, lambda: context.attempt)
             return False
-        if self._number == 1 and self._is_start_recorded:
-            # The application may have set a rate limit while it was running.
-            wait_for_rate_limit(self._task, self._state, may_snooze=False)
-            return True
         if self._number == 1 and self._task.acks_late and start not in self._recorded:
             if self._may_have_run:
                 self._message = replace(self._message, is_redelivered=True)
@@ -158,17 +177,24 @@ class Tries:
             self._context.snooze(timedelta(seconds=10))
         if not self._is_revoked and not self._message.has_expired:
             wait_for_rate_limit(self._task, self._state)
+            if signals.task_received.receivers:
+                self._decode().receive()
         return self._context.attempt
+
+    def _decode(self) -> Delivery:
+        """Decodes the current try's message once."""
+        if self._delivery is None:
+            try:
+                self._delivery = Delivery(self._worker, self._task, self._message, self._events)
+            except Exception as undecodable:
+                raise _JobEnded(undecodable) from None
+        return self._delivery
 
     def _settle(self, action: Callable[[Delivery], BaseException | None]) -> str:
         self._next_message = None
         # The task may be revoked before it is redelivered within this attempt.
         self._is_cleared = False
-        publisher.set(self._publish)
-        try:
-            delivery = Delivery(self._worker, self._task, self._message, self._events)
-        except Exception as undecodable:
-            raise _JobEnded(undecodable) from None
+        delivery = self._decode()
         with sending_for(self._task, self._message):
             error = action(delivery)
         was_retried = isinstance(error, Retry) and error.sig is not None
@@ -193,12 +219,17 @@ class Tries:
         job = synod.default_client().get(self._context.job_id)
         assert job.journal is not None, "the try's start is recorded"
         entries = {entry.name: entry for entry in job.journal.entries}
-        start = entries[f"start of {name}"]
+        start = entries[f"{_START_PREFIX}{self._number}"]
         was_retried_by_hand = job.retried_at is not None and job.retried_at > start.started_at
-        # The cluster keeps the record of an attempt that is given back after its start was reported.
-        was_given_back = any(it.attempt == start.attempt and it.error_type == "notStarted" for it in job.attempts)
-        if was_retried_by_hand or was_given_back or (crash is None and self._task.acks_late):
-            self._publish(replace(self._message, is_redelivered=True))
+        # A supervisor reports this error type if the task's process has ended or was stopped before the try began.
+        has_not_begun = any(it.attempt == start.attempt and it.error_type == "notStarted" for it in job.attempts)
+        redelivered = replace(self._message, is_redelivered=True)
+        if was_retried_by_hand or has_not_begun:
+            # If this attempt is outdated, `_publish` would submit a new job, and the task would run twice.
+            self._next_message = redelivered
+            return None
+        if crash is None and self._task.acks_late:
+            self._publish(redelivered)
             return None
         if crash is None:
             return delivery.report_crash("the task's worker was lost, and only a task with acks_late runs again", 0)

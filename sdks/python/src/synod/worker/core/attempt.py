@@ -43,8 +43,8 @@ class Attempt:
         self.lease_seconds = self.nominal_lease_seconds if has_lease else math.inf
         self.started_at_ms: int | None = None
         self.start_reported = False
-        self.early_start: Literal["sent", "recorded", "refused"] | None = None
-        """The state of the journal write with which the supervisor records a Celery task's start in advance."""
+        self.has_unused_start = False
+        """Whether the start of a Celery task has been written, and its process has not announced the try since."""
         self.long_at = math.inf
         """From when the attempt counts as long, so that the cluster copies its output."""
         self.timeout_at = math.inf
@@ -166,7 +166,7 @@ class Attempt:
             _stored_results(self.assignment.part) if self.assignment.HasField("part") else (),
             self.assignment.key_is_free,
             self.assignment.was_only_deferred,
-            self.early_start == "recorded",
+            self.has_unused_start,
             tuple(patches.items()) if (patches := self.assignment.patches) else (),
             self.assignment.published_position,
             tuple(self.assignment.pending_patches) if patches else (),

@@ -156,7 +156,8 @@ class ChildProcess:
             return True
         return self._concurrency > 1 and not self._has_sync_handlers and self._blocked_seconds() >= _STUCK_SECONDS
 
-    def run(self, attempt: Attempt) -> None:
+    def run(self, attempt: Attempt, start: wire.JournalWrite | None) -> None:
+        """`start` records the start of a Celery task, while the child decodes that task."""
         if not self.attempts:
             self._relay.end_lines_of(None)
         if self._leftover_masks and self._concurrency == 1:
@@ -164,6 +165,8 @@ class ChildProcess:
         self._last_key += 1
         self.attempts[self._last_key] = attempt
         self._shared.deadline = min(self._shared.deadline, attempt.lease_end(self._lease.renewed_at))
+        if start is not None:
+            self._on_write(attempt, start, partial(self._start_answered, self._last_key))
         self._work.write(messages.encode(attempt.start(self._last_key, self._shared)))
         # The free slots of a shared process need its successor now. Otherwise the successor waits for the memory.
         if self._concurrency > 1 and (excess := self._limits.job_excess(self._last_key)):
@@ -359,6 +362,7 @@ class ChildProcess:
                         open_tries.pop(message.name, None)
                     else:
                         open_tries[message.name] = OpenTry(*message.fields)
+                        self.attempts[message.key].has_unused_start = False
                 case messages.Chunk():
                     self._chunks[message.number].append(message.data)
                 case messages.Download():
@@ -416,6 +420,12 @@ class ChildProcess:
             self._on_write(attempt, wire.JournalWrite.FromString(message.write), pass_on)
         else:
             pass_on(wire.JournalAnswer(outcome=wire.JOURNAL_OUTCOME_STALE))
+
+    def _start_answered(self, key: int, answer: wire.JournalAnswer) -> None:
+        # The socket of a process that has ended is closed.
+        if not self._is_killed:
+            is_recorded = answer.outcome == wire.JOURNAL_OUTCOME_ACCEPTED
+            self._stops.write(messages.encode(messages.StartAnswered(key, is_recorded)))
 
     def _download(self, request: messages.Download) -> None:
         attempt = self.attempts.get(request.key)

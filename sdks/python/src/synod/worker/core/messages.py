@@ -49,12 +49,12 @@ class Needs(NamedTuple):
     """The queue in which the handlers would look up their jobs' unique keys."""
     journaled_handlers: frozenset[str] = frozenset()
     """The handlers that do all their work in steps with `retry`, so that a crash elsewhere only loses the attempt."""
-    start_recording_handlers: frozenset[str] = frozenset()
-    """The handlers that begin with a journal write, which the reports of earlier attempts can join."""
-    early_start_handlers: frozenset[str] = frozenset()
-    """Those of them for which the supervisor may make that write in advance."""
-    start_step: str = ""
-    """The name of the step that the write records. Its result is the attempt's number."""
+    start_prefix: str | None = None
+    """With a try's number, the name of the step that records the try's start. Its result is the attempt's number."""
+    direct_start_handlers: frozenset[str] = frozenset()
+    """The handlers whose first start the supervisor may record when it hands the attempt to a child."""
+    message_label: str = ""
+    """The label of the jobs that Celery has sent. The supervisor records no other job's start."""
 
 
 class Ready(NamedTuple):
@@ -139,8 +139,8 @@ class Run(NamedTuple):
     """Whether a current session has shown that no job of the watched queue has this job's unique key."""
     was_only_deferred: bool = False
     """Whether the cluster has said that the job's earlier attempts were all given back or snoozed."""
-    is_start_recorded: bool = False
-    """Whether the supervisor has recorded `Needs.start_step` for this attempt. `journal` lacks that entry."""
+    is_start_written: bool = False
+    """Whether the supervisor is recording the start of a Celery task. `StartAnswered` then follows."""
     patches: tuple[tuple[str, bool], ...] = ()
     """The stored answers of `patched`."""
     published_position: int = 0
@@ -205,6 +205,13 @@ class JournalAnswer(NamedTuple):
     number: int
     answer: bytes
     """An encoded `JournalAnswer` of the cluster's protocol."""
+
+
+class StartAnswered(NamedTuple):
+    """The cluster's answer to the supervisor's record of a start. It uses the same socket as `Stop`."""
+
+    key: int
+    is_recorded: bool
 
 
 class Stop(NamedTuple):
@@ -336,6 +343,7 @@ Message = (
     | JournalWrite
     | TryAnnounced
     | JournalAnswer
+    | StartAnswered
     | Chunk
     | Download
     | Upload

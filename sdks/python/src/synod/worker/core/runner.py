@@ -9,7 +9,6 @@ from collections.abc import Callable, Collection, Generator, Sequence
 from synod._journal.entries import ValueProblem
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt, StopCause, fill_in_array_task
-from synod.worker.core.early_starts import EarlyStarts
 from synod.worker.core.events import Events
 from synod.worker.core.messages import Needs
 from synod.worker.core.open_tries import fail_open_tries
@@ -19,6 +18,7 @@ from synod.worker.core.safeguard import SupervisorSafeguard
 from synod.worker.core.session.journal_outbox import OnAnswer
 from synod.worker.core.session.lease import Lease
 from synod.worker.core.session.outbox import Outbox
+from synod.worker.core.task_starts import is_start, start_write
 from synod.worker.core.values.transfers import Transfers
 from synod.worker.core.values.value import Value
 from synod.worker.generated import wire
@@ -58,7 +58,6 @@ class Runner:
         """The attempts that have left their children, and whose results are being uploaded."""
         self._waiting: deque[Attempt] = deque()
         """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
-        self._early_starts = EarlyStarts(self.write_journal, self.dispatch)
         self._recent_logs = RecentLogs()
         self._cluster_id = ""
         self._highest_token = 0
@@ -72,13 +71,12 @@ class Runner:
             # `dispatch` hands the attempt to a child with room. The end is None if that child dies before it starts.
             self._waiting.append(attempt)
             end = yield
-            if end is not None:
+            # A task must not wait for a slot once its start is recorded.
+            if end is not None or attempt.has_unused_start:
                 break
-        else:
+        if end is None:
             end = outcome.lost("the process ended before the handler started")
 
-        if self.needs.early_start_handlers:
-            self._early_starts.attempt_ended(attempt)
         # The child may have read further ahead than its handler has come.
         self._transfers.cancel(attempt)
         for safeguard in self._safeguards:
@@ -103,7 +101,7 @@ class Runner:
 
         del self._lives[attempt]
         report = attempt.report(end)
-        if attempt.started_at_ms is None and end.outcome == wire.ATTEMPT_STATE_LOST:
+        if end.outcome == wire.ATTEMPT_STATE_LOST and (attempt.started_at_ms is None or attempt.has_unused_start):
             report.end.error_type = "notStarted"
         if attempt.stop_cause == "outdated":
             end = outcome.of_stop("outdated")
@@ -152,23 +150,12 @@ class Runner:
             self._waiting = deque(sorted(self._waiting, key=lambda it: it.assignment.fencing_token))
             self.dispatch()
             return
-        successor = self._waiting[0] if self._waiting and self._outbox.joins_reports else None
-        self._hand_out()
+        # If this records the start of a Celery task, the report leaves with that write.
+        self.dispatch()
         self._resume(attempt, end)
-        if self.needs.early_start_handlers:
-            # The report has made room for another record.
-            self.dispatch()
-        if successor and self._records_start(successor):
-            # The report leaves with that journal write, or else with the next `sweep`.
-            return
         # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
         if len(self._waiting) <= self.capacity:
             self._outbox.flush()
-
-    def _records_start(self, attempt: Attempt) -> bool:
-        if attempt.started_at_ms is None or attempt.early_start == "recorded":
-            return False
-        return attempt.assignment.spec.handler.handler in self.needs.start_recording_handlers
 
     def keys_taken(self, keys: Collection[str]) -> None:
         for attempt in self.attempts():
@@ -229,7 +216,7 @@ class Runner:
                 )
         self.stop([ref for ref in welcome.outdated if ref not in spared], "outdated", grace=False)
         self._lease.welcomed()
-        self._outbox.joins_reports = welcome.takes_reports_with_writes and bool(self.needs.start_recording_handlers)
+        self._outbox.joins_reports = welcome.takes_reports_with_writes and self.needs.start_prefix is not None
         for child in self._pool.children:
             child.welcomed()
         if welcome.cluster_id != self._cluster_id:
@@ -266,12 +253,6 @@ class Runner:
         return True
 
     def dispatch(self) -> None:
-        self._hand_out()
-        if self.needs.early_start_handlers:
-            unreported = len(self._lives) - len(self._waiting)
-            self._early_starts.record(self._waiting, self.needs, slots=self.capacity, unreported=unreported)
-
-    def _hand_out(self) -> None:
         """Hands waiting attempts to children, in the order of their assignment."""
         index = 0
         while index < len(self._waiting):
@@ -283,15 +264,8 @@ class Runner:
                     # After a long silence, the assignment may be outdated although its session seems open.
                     longest_gap = self._lease.longest_gap(time.monotonic())
                     attempt.assignment.key_is_free = longest_gap < attempt.nominal_lease_seconds
-                if attempt.early_start in ("sent", "recorded") and not attempt.assignment.key_is_free:
-                    # The task would have to look its revocation up, and could not be put off if that failed.
-                    self._give_back_prefetched("its assignment may be outdated")
-                    index = 0
-                elif attempt.early_start == "sent" or self._early_starts.is_due(attempt, self.needs):
-                    return
-                else:
-                    del self._waiting[index]
-                    child.run(attempt)
+                del self._waiting[index]
+                child.run(attempt, start_write(attempt, self.needs) if self._lease.is_session_current else None)
             elif self._pool.has_room:
                 # The room is in processes whose event loops are blocked. A later attempt may need only a thread.
                 index += 1
@@ -323,6 +297,10 @@ class Runner:
             # With a result that came too late, the clean-up might find no step to raise from, and so undo nothing.
             on_answer(wire.JournalAnswer(outcome=wire.JOURNAL_OUTCOME_STALE))
             return
+
+        if is_start(write, self.needs):
+            # Any write also tells the cluster that its attempt has started.
+            attempt.has_unused_start = attempt.start_reported = True
 
         def answered(answer: wire.JournalAnswer) -> None:
             if answer.outcome == wire.JOURNAL_OUTCOME_STALE:

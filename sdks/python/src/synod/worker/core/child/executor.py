@@ -45,6 +45,7 @@ from synod.worker.core.messages import (
     Notify,
     Run,
     Signalled,
+    StartAnswered,
     Stop,
     Transferred,
 )
@@ -147,13 +148,17 @@ class Executor:
             self._run_loop_until(self._loop.create_task(coroutine))
 
     def _receive_stops(self, stops: Link) -> None:
-        while isinstance(stop := stops.receive(), Stop | Notify | JournalAnswer | Chunk | Transferred | Signalled):
+        expected = Stop | Notify | JournalAnswer | StartAnswered | Chunk | Transferred | Signalled
+        while isinstance(stop := stops.receive(), expected):
             if isinstance(stop, Signalled):
                 if self._process.on_signalled:
                     in_background(partial(self._process.on_signalled, stop))
                 continue
             if isinstance(stop, JournalAnswer):
                 self._journal_writes.receive(stop)
+                continue
+            if isinstance(stop, StartAnswered):
+                self._journal_writes.start_answer(stop.key).set_result(stop.is_recorded)
                 continue
             if isinstance(stop, Chunk | Transferred):
                 self._values.receive(stop)

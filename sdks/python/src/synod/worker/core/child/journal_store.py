@@ -41,6 +41,7 @@ class JournalWrites:
         self.warned_handlers: set[str] = set()
         self._numbers = itertools.count(1)
         self._unanswered: dict[int, Future[Answer]] = {}
+        self._starts: dict[int, Future[bool]] = {}
 
     def send(self, key: int, writes: Sequence[tuple[bytes, Future[Answer]]]) -> None:
         """One thread completes all answers in the cluster's order, which a replay must be able to repeat."""
@@ -55,6 +56,14 @@ class JournalWrites:
         from synod.worker.core.child.journal_wire import decode_answer
 
         self._unanswered.pop(message.number).set_result(decode_answer(message.answer))
+
+    def start_answer(self, key: int) -> Future[bool]:
+        """Is called once for `Run` and once for `StartAnswered`, which may arrive in either order."""
+        created: Future[bool] = Future()
+        answer = self._starts.setdefault(key, created)
+        if answer is not created:
+            del self._starts[key]
+        return answer
 
 
 class ClusterStore:
@@ -75,7 +84,8 @@ class ClusterStore:
         self.cleans_up = run.cleans_up
         self.key_is_free = run.key_is_free
         self.was_only_deferred = run.was_only_deferred
-        self.is_start_recorded = run.is_start_recorded
+        self.start_answer = writes.start_answer(run.key) if run.is_start_written else None
+        """If the supervisor is recording the start of a Celery task, whether the cluster has accepted that."""
         self.skipped_back_off_ms = 0.0
         self.entries: Sequence[Entry] = ()
         self._key = run.key
