@@ -1,4 +1,4 @@
-import { bytes, count, duration } from './figures.mjs';
+import { bytes, count } from './figures.mjs';
 
 const SOURCE = 'sdks/python/src/synod';
 const CORE = `${SOURCE}/worker/core`;
@@ -61,10 +61,6 @@ export const PYTHON = [
       [
         'Scheduled tasks of a queue, or revoked ids, that `celery inspect` lists',
         count(`${SOURCE}/celery/_inspection.py`, 'MAX_LISTED'),
-      ],
-      [
-        'Duration of a Celery task whose start is recorded in advance',
-        duration(`${CORE}/early_starts.py`, '_MAX_SHORT_TASK_MS'),
       ],
       [
         'Tries of a Celery task in one job. The next try is a new job.',
