@@ -33,8 +33,8 @@ class Slot:
         self.runner.welcomed(wire.Welcome(takes_reports_with_writes=takes_reports_with_writes), [])
         for token, key in enumerate(["first", "second"], start=1):
             task = wire.HandlerTask(handler="task")
-            spec = wire.JobSpec(handler=task, unique_key=key, mode=wire.EXECUTION_MODE_AT_LEAST_ONCE)
-            spec.labels["celery"] = "task"
+            labels = {"celery": "task"}
+            spec = wire.JobSpec(handler=task, unique_key=key, labels=labels, mode=wire.EXECUTION_MODE_AT_LEAST_ONCE)
             assignment = wire.Assignment(job_id=key, attempt=1, fencing_token=token, spec=spec, key_is_free=True)
             change(assignment)
             self.runner.assign([assignment])
