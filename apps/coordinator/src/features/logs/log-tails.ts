@@ -15,6 +15,8 @@ export interface TailRequest {
   readonly lossless: boolean;
   /** If true, the worker may send only the last part of stdout and of stderr. */
   readonly endsOnly?: boolean;
+  /** True if the reader is this coordinator's archive, for which a handler may wait before it logs more. */
+  readonly forArchive?: boolean;
 }
 
 /** A job's output, as a worker streams it to this coordinator over a PushLogs call. */
@@ -121,6 +123,7 @@ export class LogTails {
       const request = {
         tailId,
         jobId: tail.jobId,
+        ...(tail.forArchive && { forArchive: true }),
         attempt: tail.attempt,
         follow: tail.follow,
         lossless: tail.lossless,

@@ -82,7 +82,15 @@ function pusherOf(jobId: string, text: string): { readonly pusher: LogPusher; ac
   return subject;
 }
 
-const ALL = { follow: true, stdoutPosition: '0', stderrPosition: '0', attempt: 1, lossless: false, endsOnly: false };
+const ALL = {
+  follow: true,
+  stdoutPosition: '0',
+  stderrPosition: '0',
+  attempt: 1,
+  lossless: false,
+  endsOnly: false,
+  forArchive: false,
+};
 
 describe('a pushed log', () => {
   test('of a short job arrives whole, though its connection takes longer than the reading of it', async () => {

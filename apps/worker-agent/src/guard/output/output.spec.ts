@@ -48,7 +48,15 @@ class TestOutput {
   }
 
   reading(request: Partial<WireTailLogs> = {}): FileLogReading {
-    const all = { tailId: 't', jobId: 'j', attempt: 1, follow: true, lossless: false, endsOnly: false };
+    const all = {
+      tailId: 't',
+      jobId: 'j',
+      attempt: 1,
+      follow: true,
+      lossless: false,
+      endsOnly: false,
+      forArchive: false,
+    };
     const { directory } = this;
     const timers = {
       ...systemTimers,

@@ -1,4 +1,4 @@
-import { AttemptLog } from './attempt-log.js';
+import { ARCHIVE_WAIT_MS, AttemptLog } from './attempt-log.js';
 import { RecentLogs } from './recent-logs.js';
 
 const text = (log: AttemptLog, position: number, maxBytes = 1_000) => {
@@ -83,5 +83,45 @@ describe('logs of attempts that have ended', () => {
     expect(logs.find('j1', 1)).toBeUndefined();
     expect(logs.find('j2', 1)?.bytes).toBe(256 * 1024);
     expect(logs.find('j2', 2)).toBeUndefined();
+  });
+});
+
+describe('a writer that waits for the archive', () => {
+  const LINE_BYTES = 200_000;
+  let log: AttemptLog;
+
+  beforeEach(() => {
+    jest.useFakeTimers();
+    log = new AttemptLog();
+    log.append('x'.repeat(LINE_BYTES), 0);
+  });
+  afterEach(() => jest.useRealTimers());
+
+  it('gets room when the archive has read the log, and not when another reader has', async () => {
+    const room = log.untilRoomFor(LINE_BYTES);
+    log.readingFrom(0).next(1);
+    expect(log.hasRoomFor(LINE_BYTES)).toBe(false);
+    log.readingFrom(0, 0, true).next(1);
+    await room;
+    expect(log.hasRoomFor(LINE_BYTES)).toBe(true);
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('gives up after its time limit, and waits again only once the archive has come back', async () => {
+    const room = log.untilRoomFor(LINE_BYTES);
+    jest.advanceTimersByTime(ARCHIVE_WAIT_MS);
+    await room;
+    log.append('x'.repeat(LINE_BYTES), 0);
+    expect(log.hasRoomFor(LINE_BYTES)).toBe(true);
+    expect(log.readingFrom(0, 0, true).next(1)).toMatchObject({ truncated: true });
+    log.append('x'.repeat(LINE_BYTES), 0);
+    expect(log.hasRoomFor(LINE_BYTES)).toBe(false);
+  });
+
+  it('asks for a copy of a short log if the next line would push it out', () => {
+    log = new AttemptLog();
+    log.append('x'.repeat(10_000), 0);
+    void log.untilRoomFor(260_000);
+    expect(log.isFillingUp).toBe(true);
   });
 });

@@ -1,9 +1,13 @@
 import type { LogReading } from '@synod/rpc';
+import { systemTime } from '../../system-time.js';
 
 /** How much of an attempt's log is kept in memory. The oldest lines are dropped first. */
 const MAX_KEPT_BYTES = 256 * 1024;
 /** How much of the end of the log is stored in the job's record. */
 const TAIL_BYTES = 4_096;
+
+/** How long a writer waits for the archive to make room. */
+export const ARCHIVE_WAIT_MS = 30_000;
 
 const encoder = new TextEncoder();
 
@@ -28,6 +32,12 @@ export class AttemptLog {
   private end = 0;
   private keptBytes = 0;
   private over = false;
+  /** How far the archive has read. */
+  private archived = 0;
+  /** True from when a writer has waited for the archive in vain until the archive reads again. */
+  private isArchiveStalled = false;
+  /** Set while a writer waits for room. */
+  private wakeWriter: (() => void) | undefined;
   private error: Uint8Array = new Uint8Array(0);
   private readonly readers = new Set<() => void>();
 
@@ -40,9 +50,35 @@ export class AttemptLog {
     return this.keptBytes + this.error.length;
   }
 
-  /** True once a quarter of the buffer is used. A reader that starts now can still get every line. */
+  /** True once a quarter of the buffer is used, or a writer waits. A reader that starts now can still get every line. */
   get isFillingUp(): boolean {
-    return this.keptBytes >= MAX_KEPT_BYTES / 4;
+    return this.keptBytes >= MAX_KEPT_BYTES / 4 || this.wakeWriter !== undefined;
+  }
+
+  /**
+   * Whether a line of this size can be appended without dropping one that the archive is still expected to read. Some
+   * room stays free for an attempt's last lines, which don't wait.
+   */
+  hasRoomFor(bytes: number): boolean {
+    const unarchived = this.end - this.archived;
+    return unarchived === 0 || unarchived + bytes + TAIL_BYTES <= MAX_KEPT_BYTES || this.isArchiveStalled || this.over;
+  }
+
+  /** Resolves when {@link hasRoomFor} is true. It serves one writer at a time. */
+  untilRoomFor(bytes: number): Promise<void> {
+    return new Promise((resolve) => {
+      const cancelTimeout = systemTime.after(ARCHIVE_WAIT_MS, () => {
+        this.isArchiveStalled = true;
+        this.wakeWriter?.();
+      });
+      this.wakeWriter = () => {
+        if (!this.hasRoomFor(bytes)) return;
+        cancelTimeout();
+        this.wakeWriter = undefined;
+        resolve();
+      };
+      this.wakeWriter();
+    });
   }
 
   /** Appends a line. A line larger than the whole buffer is truncated. */
@@ -67,6 +103,7 @@ export class AttemptLog {
   close(error = this.error): void {
     this.over = true;
     this.error = error;
+    this.wakeWriter?.();
     this.wake();
   }
 
@@ -94,7 +131,7 @@ export class AttemptLog {
   }
 
   /** Creates a reader that starts at `position` in stdout (the log lines) and at `errorPosition` in stderr. */
-  readingFrom(position: number, errorPosition = 0): LogReading {
+  readingFrom(position: number, errorPosition = 0, isArchive = false): LogReading {
     return {
       isActive: () => !this.over,
       next: (maxBytes) => {
@@ -107,6 +144,7 @@ export class AttemptLog {
         }
         const truncated = piece.position > position;
         position = piece.position + piece.data.length;
+        if (isArchive) this.noteArchived(position);
         return { ...piece, stream: 'LOG_STREAM_STDOUT', truncated, times: [...piece.times] };
       },
       onChange: (wake) => this.onChange(wake),
@@ -123,6 +161,12 @@ export class AttemptLog {
   onChange(wake: () => void): () => void {
     this.readers.add(wake);
     return () => this.readers.delete(wake);
+  }
+
+  private noteArchived(position: number): void {
+    this.archived = position;
+    this.isArchiveStalled = false;
+    this.wakeWriter?.();
   }
 
   private wake(): void {

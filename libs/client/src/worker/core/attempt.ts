@@ -53,6 +53,8 @@ export interface AttemptModules {
   readonly clock: Clock;
   readonly safeguards: readonly Safeguard[];
   readonly logOutput: LogOutput | undefined;
+  /** Whether the cluster copies long logs to an archive. */
+  readonly hasArchive?: (() => boolean) | undefined;
   createDurableRun(attempt: HeldAttempt, assignment: WireAssignment): DurableRun;
   createStore(attempt: HeldAttempt): AttemptStore;
   /** See {@link GuardedAttempt.failWithUncaught}. */
@@ -181,6 +183,14 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
       if (this.replayLog === undefined) write();
       else this.replayLog.add(line, write);
     };
+  }
+
+  hasRoomInLog(bytes: number): boolean {
+    return this.readableLog().hasRoomFor(bytes) || !this.modules.hasArchive?.();
+  }
+
+  async untilRoomInLog(bytes: number): Promise<void> {
+    if (!this.hasRoomInLog(bytes)) await this.readableLog().untilRoomFor(bytes);
   }
 
   giveBack(delayMs: number): never {

@@ -69,6 +69,7 @@ function bench(logs: Readonly<Record<string, AttemptLog>>) {
         stderrPosition: '0',
         lossless: false,
         endsOnly: false,
+        forArchive: false,
         ...more,
       },
       'c1',

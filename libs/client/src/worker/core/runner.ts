@@ -51,6 +51,8 @@ export interface RunnerModules {
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
   readonly events?: Pick<AttemptEvents, 'emit' | 'unrecorded'>;
   readonly logOutput?: LogOutput | undefined;
+  /** Whether the cluster copies long logs to an archive. */
+  readonly hasArchive?: () => boolean;
   /** Without a journal, a handler that uses durable steps fails. */
   readonly journal?: JournalWriter;
   /** Without this, an attempt that needs the value store fails. */
@@ -97,7 +99,7 @@ export class AttemptRunner {
     private readonly handlers: ReadonlyMap<string, Handler>,
     private readonly modules: RunnerModules,
   ) {
-    const { clock, journal, logOutput, safeguards = [] } = modules;
+    const { clock, journal, logOutput, safeguards = [], hasArchive } = modules;
     const runs = new AttemptRuns({
       clock,
       journal,
@@ -109,6 +111,7 @@ export class AttemptRunner {
       clock,
       safeguards,
       logOutput,
+      hasArchive,
       createDurableRun: (attempt, assignment) => runs.create(attempt, assignment),
       createStore: (attempt) => this.createStore(attempt),
       failWithUncaught: (attempt, error) => this.failWithUncaught(attempt, error),

@@ -124,8 +124,8 @@ export class Session {
     this.coordinators.set('options', options.addresses);
     const service = services.AgentService;
     this.logs = new LogPusher({
-      read: ({ jobId, attempt, stdoutPosition, stderrPosition }) =>
-        this.runner.logOf(jobId, attempt)?.readingFrom(Number(stdoutPosition), Number(stderrPosition)),
+      read: ({ jobId, attempt, stdoutPosition, stderrPosition, forArchive }) =>
+        this.runner.logOf(jobId, attempt)?.readingFrom(Number(stdoutPosition), Number(stderrPosition), forArchive),
       open: (address, over) => callOnOwnConnection(service, address, security, (client) => client.pushLogs(over)),
     });
     this.values = new AttemptValues(workerId, { coordinators: this.coordinators, security });
@@ -187,6 +187,7 @@ export class Session {
       warnings: this.warnings,
       events: modules.events,
       logOutput: options.logOutput,
+      hasArchive: () => this.opened?.welcome.copiesOutput === true,
       values: this.values,
       isAdapter: options.isAdapter,
       journal: {

@@ -12,6 +12,10 @@ export interface AdapterContext extends Omit<HandlerContext, 'signal' | keyof Re
   readonly abortReason: Pick<AbortReason, 'message' | 'code'> | undefined;
   /** Calls `listener` when the handler should stop, which may be at once. It replaces the previous listener. */
   whenAborted(listener: () => void): void;
+  /** Whether a line of this size fits into the log without pushing out one that the archive, if any, has not read. */
+  hasRoomInLog(bytes: number): boolean;
+  /** Resolves when {@link hasRoomInLog} is true. If the archive takes too long, the log stops waiting for it. */
+  untilRoomInLog(bytes: number): Promise<void>;
   /** Snoozes a job that the other library has never seen, so that its schedule still counts it as pending. */
   giveBack(delayMs: number): never;
 }

@@ -247,7 +247,16 @@ export class LogCollector implements OutputCopier {
     // tells the two apart.
     const stdoutPosition = Math.max(0, from.stdout - 1);
     const stderrPosition = Math.max(0, from.stderr - 1);
-    const tail = { jobId, attempt, follow, endsOnly, stdoutPosition, stderrPosition, lossless: false };
+    const tail = {
+      jobId,
+      attempt,
+      follow,
+      endsOnly,
+      stdoutPosition,
+      stderrPosition,
+      lossless: false,
+      forArchive: true,
+    };
     let hasLog = false;
     for await (const chunk of this.modules.tails.read(session, tail, signal)) {
       hasLog = true;
