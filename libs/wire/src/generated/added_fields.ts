@@ -1004,6 +1004,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "SyncPodsResponse.finished",
   "SyncPodsResponse.orders",
   "SyncPodsResponse.waiting",
+  "TailLogs.forArchive",
   "TaskRange.cancelled",
   "TaskRange.failed",
   "TaskRange.firstIndex",

@@ -1015,6 +1015,7 @@ export const comments: Readonly<Record<string, string>> = {
   "RecordedOutcome.finalState": "The job's state, if the job has ended together with this attempt.",
   "RecordedOutcome.finishedAtMs": "When the end was recorded, in Unix milliseconds.",
   "TailLogs.lossless": "If true, the job is slowed down rather than dropping output that was not read yet. See GetJobLogsRequest, which also describes `ends_only`.",
+  "TailLogs.forArchive": "True if the reader is the coordinator's log archive.",
   "PushLogsRequest.tailId": "The id from the TailLogs request that this upload answers. Set only in the first message of the stream.",
   "PushLogsRequest.marksEnd": "If set in the first message, the log is complete only if the stream ends with a further message that has no chunk. Use it with a gRPC library that half-closes a stream when it cancels it, as that of Node does.",
   "HeartbeatRequest.sequence": "The heartbeat's sequence number, which increases with each heartbeat. The coordinator's response names the highest sequence number that it acknowledges.",

@@ -7455,6 +7455,10 @@ const schema: unknown = {
                 "endsOnly": {
                   "type": "bool",
                   "id": 8
+                },
+                "forArchive": {
+                  "type": "bool",
+                  "id": 9
                 }
               }
             },

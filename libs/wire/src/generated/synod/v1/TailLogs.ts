@@ -11,6 +11,7 @@ export interface TailLogs {
   'stderrPosition'?: (number | string | Long) | undefined;
   'lossless'?: (boolean) | undefined;
   'endsOnly'?: (boolean) | undefined;
+  'forArchive'?: (boolean) | undefined;
 }
 
 export interface TailLogs__Output {
@@ -22,4 +23,5 @@ export interface TailLogs__Output {
   'stderrPosition': (string);
   'lossless': (boolean);
   'endsOnly': (boolean);
+  'forArchive': (boolean);
 }

@@ -704,7 +704,8 @@ class TailLogs(Message):
     stderr_position: int
     lossless: bool
     ends_only: bool
-    def __init__(self, *, tail_id: str | None = ..., job_id: str | None = ..., attempt: int | None = ..., follow: bool | None = ..., stdout_position: int | None = ..., stderr_position: int | None = ..., lossless: bool | None = ..., ends_only: bool | None = ...) -> None: ...
+    for_archive: bool
+    def __init__(self, *, tail_id: str | None = ..., job_id: str | None = ..., attempt: int | None = ..., follow: bool | None = ..., stdout_position: int | None = ..., stderr_position: int | None = ..., lossless: bool | None = ..., ends_only: bool | None = ..., for_archive: bool | None = ...) -> None: ...
 
 class Ulimit(Message):
     name: str
