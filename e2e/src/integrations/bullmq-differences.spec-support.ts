@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DelayedError, FlowProducer, MetricsTime, Queue, QueueEvents, Worker } from 'bullmq';
-import type { FlowJob, JobsOptions, Processor, WorkerOptions } from 'bullmq';
+import type { FlowJob, JobsOptions, Processor, RepeatOptions, WorkerOptions } from 'bullmq';
 import { ROOT, runToEnd, untilPasses, type LocalCluster } from '../index.js';
 import { documentedMessages } from './bullmq-surface.js';
 
@@ -65,11 +65,31 @@ export function testDifferences(suite: Suite): void {
     told.push(`warning: ${stderr}`);
   }
 
+  /** Notes the refusal that a call must end with. */
+  async function refused(call: () => unknown): Promise<void> {
+    const error = await Promise.resolve()
+      .then(call)
+      .catch((thrown: unknown) => thrown);
+    expect(error).toMatchObject({ code: 'SYNOD_UNSUPPORTED' });
+    told.push(`refusal: ${(error as Error).message}`);
+  }
+
   const situations: Situation[] = [
     [
       'a queue that Redis has kept apart',
-      ['ignores the Redis database', 'both are one queue'],
-      () => suite.open(new Queue(queue.name, { connection: { db: 1 } })),
+      ['apart by the Redis database', 'apart by the keyPrefix', 'with both Redis servers', "doesn't show its server"],
+      async () => {
+        for (const other of [{ db: 1 }, { keyPrefix: 'shop:' }, { host: 'west' }, { connect: never }])
+          await refused(() => new Queue(queue.name, { connection: other }));
+      },
+    ],
+    [
+      "BullMQ 5's options",
+      ['option repeat', 'option utc'],
+      async () => {
+        await refused(() => add({ repeat: { every: HOUR_MS } } as JobsOptions));
+        await refused(() => queue.upsertJobScheduler('a', { pattern: '0 9 * * *', utc: true } as RepeatOptions));
+      },
     ],
     [
       'a second copy that is loaded late, and a queue that is created too early',
@@ -102,7 +122,7 @@ export function testDifferences(suite: Suite): void {
     ],
     [
       'output for a job that runs in another process',
-      ['a log row from outside', 'progress from outside', 'leaves the rows of an attempt'],
+      ['progress from outside', 'leaves the rows of an attempt'],
       async () => {
         await add({ jobId: 'busy' });
         work(never);
@@ -112,16 +132,16 @@ export function testDifferences(suite: Suite): void {
           const queue = new Queue(name, { connection: {} });
           queue
             .getJob('busy')
-            .then((job) => Promise.all([job.log('row'), job.updateProgress(1), job.clearLogs()]))
+            .then((job) => Promise.all([job.updateProgress(1), job.clearLogs()]))
             .then(() => queue.close());`);
       },
     ],
     [
-      'a job that logs more than its worker keeps',
-      ['that its worker keeps'],
-      () => {
-        work((job) => Promise.all(Array.from({ length: 1_000 }, () => job.log('x'.repeat(500)))));
-        return add();
+      "a row for a flow's job that has never run",
+      ['has no finished attempt'],
+      async () => {
+        const { job } = await addFlow(node('root', {}, [node('child')]));
+        await refused(() => job.log('row'));
       },
     ],
     ['a read of a Redis key', ['so a Redis command with that key finds nothing'], () => queue.keys['repeat']],
@@ -218,18 +238,9 @@ export function testDifferences(suite: Suite): void {
       },
     ],
     [
-      'a deduplication ttl',
-      ["don't end a deduplication ttl", "doesn't stop a job without a ttl", 'even during its ttl'],
-      async () => {
-        const job = await add({ deduplication: { id: 'a', ttl: HOUR_MS } });
-        await run(`
-          useSynod();
-          const queue = new Queue(name, { connection: {} });
-          queue.add('job', {}, { deduplication: { id: 'a' } });
-          process.once('warning', () => queue.close());`);
-        await job.remove();
-        await add({ deduplication: { id: 'b', ttl: HOUR_MS, replace: true } });
-      },
+      'a deduplication ttl that outlasts a job that can be replaced',
+      ["a ttl above the job's delay"],
+      () => refused(() => add({ deduplication: { id: 'b', ttl: HOUR_MS, replace: true } })),
     ],
     [
       'a job that keepLastIfActive keeps',
@@ -250,22 +261,20 @@ export function testDifferences(suite: Suite): void {
       "a scheduler's skipped hour, and its next run",
       ['the hour that daylight saving time skips', "doesn't start a scheduler's next run early"],
       async () => {
-        await queue.upsertJobScheduler('a', { pattern: '0,30 2 * * *', tz: 'Europe/Berlin' });
+        await refused(() => queue.upsertJobScheduler('a', { pattern: '0,30 2 * * *', tz: 'Europe/Berlin' }));
+        await queue.upsertJobScheduler('a', { pattern: '30 2 * * *', tz: 'Europe/Berlin' });
         await queue.promoteJobs();
         await queue.removeJobScheduler('a');
       },
     ],
     [
       'a flow with ids that are taken',
-      ['has the jobId of another job', 'not even its children'],
+      ['has the jobId of another job', 'Adding new children'],
       async () => {
         await add({ jobId: 'taken' });
         await addFlow(node('root', { jobId: 'root' }, [node('child')]));
-        await addFlow(node('root', { jobId: 'root' }, [node('child')]));
-        await addFlow(node('root', {}, [node('child', { jobId: 'taken' })])).catch((error: Error) => {
-          expect(error).toMatchObject({ code: 'SYNOD_UNSUPPORTED' });
-          told.push(`refusal: ${error.message}`);
-        });
+        await refused(() => addFlow(node('root', { jobId: 'root' }, [node('child')])));
+        await refused(() => addFlow(node('root', {}, [node('child', { jobId: 'taken' })])));
       },
     ],
     [

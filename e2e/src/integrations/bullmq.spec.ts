@@ -10,6 +10,7 @@ import { ownEnv } from '../harness/processes.js';
 import { tokenCluster } from '../harness/token-cluster.js';
 import { ROOT, runToEnd, until, untilPasses, type LocalCluster } from '../index.js';
 import { testDifferences } from './bullmq-differences.spec-support.js';
+import { testKeptWork } from './bullmq-kept-work.spec-support.js';
 import { testLimitKeys } from './bullmq-limit-keys.spec-support.js';
 import { documentedStatuses, readDeclarations } from './bullmq-surface.js';
 
@@ -469,12 +470,13 @@ describe('BullMQ on a cluster that requires tokens', () => {
     const flow = { ...node('root'), children: [middle] };
     const { job, children } = await flows.add(flow);
     const generatedId = children?.[0]?.children?.[2]?.job.id ?? '';
-    await flows.add(flow);
+    await flows.add({ ...node('root'), children: [node('middle')] });
     await queue.addBulk(['middle', 'leaf'].map((jobId) => ({ name: 'job', data: {}, opts: { jobId } })));
     for (const other of [
       { ...node('other'), children: [node('new'), node('middle')] },
       { ...node('other'), children: [{ ...node('new'), children: [node('new')] }] },
       { ...node('root'), children: [node('new')] },
+      flow,
     ])
       await expect(flows.add(other)).rejects.toMatchObject(REFUSAL);
     expect(await queue.getJobCounts()).toMatchObject({ waiting: 3, 'waiting-children': 2 });
@@ -770,7 +772,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getJobLogs(job.id ?? '')).toEqual({ logs: ['first 1', 'last'], count: 2 });
   });
 
-  test("a listener's row and progress are dropped without an error, even if the job has been removed", async () => {
+  test("a listener's row and progress for a job that has been removed cause no error", async () => {
     const worker = work(async () => undefined);
     await queue.add('job', {}, { removeOnComplete: true });
     const [job] = (await once(worker, 'completed')) as [Job];
@@ -1007,6 +1009,15 @@ describe('BullMQ on a cluster that requires tokens', () => {
       useSynod({ addresses: cluster.addresses, token: tokens[role], workerToken: tokens.worker, limitKey });
       return open(new Queue(queue.name, { connection }));
     },
+    open,
+  });
+
+  testKeptWork({
+    newQueue(options) {
+      useSynod({ addresses: cluster.addresses, token: tokens.operator, workerToken: tokens.worker, ...options });
+      return open(new Queue(queue.name, { connection }));
+    },
+    workerToken: () => tokens.worker,
     open,
   });
 

@@ -8,7 +8,7 @@ import { INVOICES, InvoicesProcessor } from './invoices.processor.js';
 
 @Module({
   imports: [
-    // BullMQ demands a connection, which Synod ignores.
+    // BullMQ demands a connection, although nothing connects to it.
     BullModule.forRoot({ connection: {} }),
     BullModule.registerQueue({
       name: INVOICES,

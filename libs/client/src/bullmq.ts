@@ -26,13 +26,18 @@ export interface UseSynodOptions extends SynodClientOptions {
    * call that adds the job rejects with the code `SYNOD_LIMIT_KEY`.
    */
   readonly limitKey?: LimitKeyFunction | undefined;
+  /**
+   * States that queues with the same name and `prefix` are meant to be one queue, whatever their `connection` says.
+   * Without it, a queue that only a Redis database, server or `keyPrefix` would keep apart from another one is refused.
+   */
+  readonly sharedQueues?: boolean | undefined;
   /** The copy of the module `bullmq` to redirect, if the program has several. Defaults to the one that this package finds. */
   readonly bullmq?: object | undefined;
 }
 
 /**
  * Makes every `Queue`, `Worker`, `QueueEvents` and `FlowProducer` that this process creates from now on use Synod instead
- * of Redis. Their option `connection` is ignored. Needs BullMQ 6.
+ * of Redis. Nothing connects to their `connection`. Needs BullMQ 6.
  */
 export function useSynod({ bullmq = installedBullmq, ...options }: UseSynodOptions = {}): void {
   const library = bullmq as typeof installedBullmq;
@@ -41,6 +46,9 @@ export function useSynod({ bullmq = installedBullmq, ...options }: UseSynodOptio
   }
   if (options.limitKey !== undefined && typeof options.limitKey !== 'function') {
     throw new TypeError('The option limitKey of useSynod() must be a function, such as ({ data }) => data.orgId');
+  }
+  if (options.sharedQueues !== undefined && typeof options.sharedQueues !== 'boolean') {
+    throw new TypeError('The option sharedQueues of useSynod() must be true or false');
   }
   const connection = new Connection(options);
   installHooks(library);

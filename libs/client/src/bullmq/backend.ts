@@ -16,7 +16,8 @@ import { DEFAULT_PREFIX, queueNameOf } from './names.js';
 import { settingsMethods } from './queue-settings.js';
 import { MISSING_CLIENT } from './redis/client.js';
 import { REDIS_KEYS } from './redis/keys.js';
-import { checkLocation, locationOf, type RedisLocation } from './redis/servers.js';
+import { locationOf, type RedisLocation } from './redis/locations.js';
+import { checkSeparation } from './redis/separation.js';
 import { checkSettings, refusedMethods } from './refusals.js';
 import { schedulerMethods } from './schedulers/methods.js';
 import { readQueue, type Scope } from './scope.js';
@@ -70,7 +71,7 @@ export class SynodBackend extends EventEmitter {
   readonly #connection: Connection;
   readonly #scope: Scope;
   readonly #prefix: string | undefined;
-  readonly #location: RedisLocation;
+  readonly #location: RedisLocation | undefined;
   readonly #requests = new Set<Promise<unknown>>();
   #reached: Promise<unknown> | undefined;
 
@@ -79,6 +80,8 @@ export class SynodBackend extends EventEmitter {
     this.#connection = connection;
     this.#prefix = options.prefix;
     this.#location = locationOf(options.connection);
+    // A `FlowProducer` has no queue of its own, so each job of a flow is checked instead.
+    if (name) this.#checkSeparation(name, options.prefix);
     this.#scope = {
       client: connection.acquire(),
       queue: queueNameOf(name, options.prefix),
@@ -93,8 +96,6 @@ export class SynodBackend extends EventEmitter {
 
   /** Returns the part of BullMQ's interface that refers to a queue. */
   methodsFor(name: string, prefix = DEFAULT_PREFIX) {
-    // A `FlowProducer` has no queue of its own.
-    if (name) checkLocation(this.#location, name, prefix);
     const scope = { ...this.#scope, queue: queueNameOf(name, prefix) };
     const qualifiedName = `${prefix}:${name}`;
     return {
@@ -121,8 +122,10 @@ export class SynodBackend extends EventEmitter {
   }
 
   /** Returns the backend for a job of a flow, which shares this backend's life cycle. */
-  readonly forQueue = (name: string, prefix = this.#prefix): IQueueBackend =>
-    Object.assign(Object.create(this) as SynodBackend, this.methodsFor(name, prefix));
+  readonly forQueue = (name: string, prefix = this.#prefix): IQueueBackend => {
+    this.#checkSeparation(name, prefix);
+    return Object.assign(Object.create(this) as SynodBackend, this.methodsFor(name, prefix));
+  };
 
   readonly waitUntilReady = async (): Promise<void> => {
     const service = this.intake ?? this.feed;
@@ -174,6 +177,11 @@ export class SynodBackend extends EventEmitter {
 
   async readEvents(_afterId: string, timeoutMs: number): ReturnType<IQueueBackend['readEvents']> {
     return [['events', (await this.feed?.read(timeoutMs)) ?? []]];
+  }
+
+  #checkSeparation(name: string, prefix = DEFAULT_PREFIX): void {
+    const { sharedQueues, addresses } = this.#connection.options;
+    if (!sharedQueues) checkSeparation(this.#location, { name, prefix, addresses });
   }
 
   async #shutDown(force: boolean): Promise<void> {

@@ -5,6 +5,7 @@ export interface ConnectionOptions extends SynodClientOptions {
   readonly workerToken?: string | undefined;
   readonly workerIdentityTokenFile?: string | undefined;
   readonly prefetch?: boolean | undefined;
+  readonly sharedQueues?: boolean | undefined;
   readonly limitKey?: LimitKeyFunction | undefined;
 }
 

@@ -1,8 +1,12 @@
 import { SynodClientError, type SynodClientErrorCode } from '../index.js';
 
-/** Throws the error for a part of BullMQ that this backend doesn't have. */
+/** Returns the error for a part of BullMQ that this backend doesn't have. */
+export function refusal(what: string, alternative: string): Error {
+  return Object.assign(new Error(`${what} is not supported on Synod: ${alternative}`), { code: 'SYNOD_UNSUPPORTED' });
+}
+
 export function refuse(what: string, alternative: string): never {
-  throw Object.assign(new Error(`${what} is not supported on Synod: ${alternative}`), { code: 'SYNOD_UNSUPPORTED' });
+  throw refusal(what, alternative);
 }
 
 const warned = new Set<string>();

@@ -1,5 +1,12 @@
 // What this backend refuses outright. The manual's reference page on BullMQ has the same list, and a test compares them.
-import type { IQueueBackend, JobsOptions, QueueOptions, RateLimiterOptions, WorkerOptions } from 'bullmq';
+import type {
+  IQueueBackend,
+  JobSchedulerJobOptions,
+  JobsOptions,
+  QueueOptions,
+  RateLimiterOptions,
+  WorkerOptions,
+} from 'bullmq';
 import { refuse, warn } from './errors.js';
 import { MAX_DATA_POINTS } from './metrics.js';
 
@@ -24,6 +31,11 @@ export const refusedMethods = {
 
 export function checkJobOptions(options: JobsOptions): void {
   if (options.lifo) refuse('The option lifo', USE_PRIORITIES);
+}
+
+/** BullMQ 6 would run such a job once, at once. The copy of a scheduler's job has `prevMillis`, and is meant to run once. */
+export function checkNotRepeated({ repeat, prevMillis }: JobSchedulerJobOptions): void {
+  if (repeat && prevMillis === undefined) refuse("BullMQ 5's option repeat", 'call upsertJobScheduler');
 }
 
 export function checkRateLimit({ max, duration }: RateLimiterOptions): void {

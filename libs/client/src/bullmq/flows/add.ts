@@ -1,6 +1,6 @@
 import type { IQueueBackend, JobsOptions } from 'bullmq';
 import type { JobSpec, NeededEnd, StepSpec, SubmitResult } from '../../index.js';
-import { hasCode, refuse, warn } from '../errors.js';
+import { hasCode, refuse } from '../errors.js';
 import { additionOf } from '../jobs/add.js';
 import { envelopeOf, type Child } from '../jobs/envelope.js';
 import { findJob } from '../jobs/find.js';
@@ -9,7 +9,7 @@ import { MAX_DURATION_MS, keepOf, specOf } from '../jobs/spec.js';
 import { answerOf, refusingOldCluster } from '../jobs/submit.js';
 import { mapInParallel } from '../lists.js';
 import { keyOf, labelOf, queueNameOf } from '../names.js';
-import { FIXED_FLOWS } from '../refusals.js';
+import { FIXED_FLOWS, checkNotRepeated } from '../refusals.js';
 import type { Scope } from '../scope.js';
 import { ROOT_STEP, isGenerated, parseChildId, tokenLabelOf } from './ids.js';
 import { FLOW_LABELS, parentLabelOf } from './parents.js';
@@ -86,6 +86,7 @@ function stepsOf(scope: Scope, node: FlowNode): StepSpec[] {
     key: child.key,
     onFailure: failureRuleOf(child.jobData.opts),
   }));
+  checkNotRepeated(node.jobData.opts);
   const { delay = 0 } = node.jobData.opts;
   const envelope = envelopeOf(node.jobData, children);
   const { name, data } = envelope;
@@ -132,10 +133,12 @@ async function checkRepeatedFlow(scope: Scope, root: FlowNode, flowId: string): 
     if ((await findJob({ ...scope, queue }, jobId))?.parent !== flowId)
       refuse(`Adding the child ${jobId} to the existing job ${root.jobId}`, FIXED_FLOWS);
   });
-  if (!children.every(hasOwnId))
-    warn(
-      "On Synod, a flow whose root's jobId is taken adds nothing, not even its children. Give each flow its own jobId.",
+  if (!children.every(hasOwnId)) {
+    refuse(
+      `Adding new children to the existing job ${root.jobId}`,
+      'give each flow its own jobId. To add a flow only once, give its children jobIds too',
     );
+  }
 }
 
 /** Adds flows in one submission. Returns the id of each entry. */
@@ -150,13 +153,17 @@ export async function addFlows(scope: Scope, entries: readonly Entry[]): Promise
         : additionOf(rootScope, root.queueName, envelopeOf(root.jobData));
       return { root, rootScope, single };
     });
-  const batch = planned.filter(({ single }) => !single?.submit);
+  const ids = new Map<FlowNode, string>();
+  await mapInParallel(planned, async ({ root, single }) => {
+    const originalId = await single?.findOriginal?.();
+    if (originalId !== undefined) ids.set(root, originalId);
+  });
+  const batch = planned.filter(({ root, single }) => !single?.submit && !ids.has(root));
   const specs = batch.map(({ root, single }) => single?.spec ?? workflowOf(scope, root));
   const results = await scope.client.submitBatch(specs).catch((error: unknown) => {
     if (hasCode(error, 'failedPrecondition') && error.facts.reason === 'UNIQUE_KEY_TAKEN') refuseTakenId();
     return refusingOldCluster(specs)(error);
   });
-  const ids = new Map<FlowNode, string>();
   for (const { root, single } of planned) if (single?.submit) ids.set(root, await single.submit());
   await mapInParallel([...batch.entries()], async ([index, { root, rootScope, single }]) => {
     const result = results[index] as SubmitResult;

@@ -1,7 +1,7 @@
 import type { IQueueBackend, JobJson } from 'bullmq';
 import { refuse } from '../errors.js';
 import { mapInParallel } from '../lists.js';
-import { FIXED_FLOWS } from '../refusals.js';
+import { FIXED_FLOWS, checkNotRepeated } from '../refusals.js';
 import type { Scope } from '../scope.js';
 import { deduplicationOf, findDeduplicated, freeDeduplicationId } from './deduplication.js';
 import { envelopeOf, type Envelope } from './envelope.js';
@@ -18,6 +18,7 @@ const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 export function additionOf(scope: Scope, queueName: string, envelope: Envelope): Addition {
   const { name, data, opts } = envelope;
   const { parent, deduplication, delay, jobId } = opts;
+  checkNotRepeated(opts);
   if (parent) refuse('Adding a child to an existing job', FIXED_FLOWS);
   const spec = setLimitKey(singleSpecOf(scope.queue, envelope), scope.limitKey, { queueName, name, data });
   const addition = { spec, jobId };
@@ -53,16 +54,26 @@ async function submitAll(scope: Scope, additions: readonly Addition[]): Promise<
   return ids;
 }
 
+/** Like {@link submitAll}, but leaves out the jobs that have an original. */
+async function submitNew(scope: Scope, additions: readonly Addition[]): Promise<string[]> {
+  if (!additions.some(({ findOriginal }) => findOriginal)) return submitAll(scope, additions);
+  const originalIds = await mapInParallel(additions, async ({ findOriginal }) => findOriginal?.());
+  const newAdditions = additions.filter((_addition, index) => originalIds[index] === undefined);
+  const newIds = (await submitAll(scope, newAdditions)).values();
+  return originalIds.map((id) => id ?? (newIds.next().value as string));
+}
+
 export function addMethods(scope: Scope, queueName: string) {
   const translate = (job: JobJson) => additionOf(scope, queueName, envelopeOf(job));
   return {
     async addJob(job) {
       const addition = translate(job);
-      return addition.submit?.() ?? answerOf(scope, addition, await submitJob(scope, addition.spec));
+      const originalId = addition.findOriginal && (await addition.findOriginal());
+      return originalId ?? addition.submit?.() ?? answerOf(scope, addition, await submitJob(scope, addition.spec));
     },
 
     async addJobs(entries, onJobAdded) {
-      const ids = await submitAll(
+      const ids = await submitNew(
         scope,
         entries.map(({ job }) => translate(job)),
       );

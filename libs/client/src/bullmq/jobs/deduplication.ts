@@ -3,19 +3,17 @@ import { randomUUID } from 'node:crypto';
 import type { DeduplicationOptions } from 'bullmq';
 import type { HandlerJob, Job } from '../../index.js';
 import { hasCode, ignoring, refuse, retryOnConflict, warn } from '../errors.js';
+import { inTurn } from '../in-turn.js';
 import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { findJob, readEnvelope, readId } from './find.js';
 import { isPrefetched, stateOf } from './json.js';
 import { answerOf, submitJob, type Addition } from './submit.js';
-import { checkForeignTtl, findThrottling, hasStartedTtl, isThrottling, submitThrottled } from './throttle.js';
+import { findThrottling, isThrottling, readTtlKey, submitThrottled } from './throttle.js';
 
 /** The longest lifetime of an idempotency key. */
 const MAX_TTL_MS = 7 * 86_400_000;
-
-/** The latest call of this process that may update the job of a deduplication id, by queue and id. */
-const latestUpdates = new Map<string, Promise<string>>();
 
 export function deduplicationOf(scope: Scope, job: Addition, options: DeduplicationOptions, delayMs = 0): Addition {
   const { id, ttl = 0, extend, replace, reschedule, keepLastIfActive } = options;
@@ -25,24 +23,18 @@ export function deduplicationOf(scope: Scope, job: Addition, options: Deduplicat
     if (ttl > MAX_TTL_MS) refuse('A deduplication ttl above 7 days', 'use a shorter ttl, or a jobId');
     return { ...addition, submit: () => throttle(scope, addition, options, Math.ceil(ttl)) };
   }
+  // The id of a job that can be replaced is free when that job ends, and the job can end as soon as its delay has.
   if (ttl > Math.max(0, delayMs) && !keepLastIfActive)
-    warn(
-      "On Synod, deduplication with replace ends with its job, even during its ttl. Give it a ttl of at most the job's delay.",
-    );
-  if (!hasStartedTtl(scope)) void checkForeignTtl(scope, id);
-  if (!replace && !reschedule && !keepLastIfActive && !hasStartedTtl(scope)) return addition;
-  return { ...addition, submit: () => inTurn(`${scope.queue} ${id}`, () => submitOrUpdate(scope, addition, options)) };
+    refuse("Deduplication with replace and a ttl above the job's delay", 'make the ttl equal to the delay');
+  if (!replace && !reschedule && !keepLastIfActive)
+    return { ...addition, findOriginal: () => findThrottlingId(scope, id) };
+  const turnKey = `deduplicate ${scope.queue} ${id}`;
+  return { ...addition, submit: () => inTurn(turnKey, () => submitOrUpdate(scope, addition, options)) };
 }
 
-/** Runs the updates of one job in the order of their calls, so that the last call wins even if none is awaited. */
-async function inTurn(key: string, update: () => Promise<string>): Promise<string> {
-  const result = latestUpdates.get(key)?.then(update, update) ?? update();
-  latestUpdates.set(key, result);
-  try {
-    return await result;
-  } finally {
-    if (latestUpdates.get(key) === result) latestUpdates.delete(key);
-  }
+async function findThrottlingId(scope: Scope, id: string): Promise<string | undefined> {
+  const job = await findThrottling(scope, id);
+  return job && readId(scope, job);
 }
 
 /**
@@ -51,9 +43,11 @@ async function inTurn(key: string, update: () => Promise<string>): Promise<strin
  */
 async function submitOrUpdate(scope: Scope, addition: Addition, options: DeduplicationOptions): Promise<string> {
   const { spec, jobId } = addition;
-  const [holder, kept] = await currentHolders(scope, options.id);
-  const throttling = !holder && hasStartedTtl(scope) ? await findThrottling(scope, options.id) : undefined;
-  if (throttling) return readId(scope, throttling);
+  const [[holder, kept], throttlingId] = await Promise.all([
+    currentHolders(scope, options.id),
+    findThrottlingId(scope, options.id),
+  ]);
+  if (!holder && throttlingId !== undefined) return throttlingId;
   if (!holder) return answerOf(scope, addition, await submitJob(scope, spec));
   if (jobId && spec.alias === holder.spec.alias) return jobId;
 
@@ -87,16 +81,17 @@ async function throttle(
   ttlMs: number,
 ): Promise<string> {
   const { spec, jobId } = addition;
-  const [existing, [unfinished]] = await Promise.all([
+  const [existing, [unfinished], ttlKey] = await Promise.all([
     jobId ? findJob(scope, jobId) : undefined,
     currentHolders(scope, options.id),
+    readTtlKey(scope, options.id),
   ]);
   if (jobId && existing) return jobId;
-  const result = unfinished ? undefined : await submitThrottled(scope, addition, options.id, ttlMs);
+  const result = unfinished ? undefined : await submitThrottled(scope, addition, { id: options.id, ttlKey, ttlMs });
   if (result) return jobId || result.jobId;
   const holder = unfinished ?? (await findThrottling(scope, options.id));
   if (holder && options.reschedule) await moveStart(scope, holder, spec);
-  // If the first job has been removed, the answer is an id without a job, as it is on Redis.
+  // If the first job has ended and was not kept, the answer is an id without a job, as it is on Redis.
   return holder ? readId(scope, holder) : randomUUID();
 }
 
@@ -145,7 +140,8 @@ export function freeDeduplicationId(scope: Scope, id: string, onlyOfJobId?: stri
   return retryOnConflict(async () => {
     const holder = await findDeduplicated(scope, id);
     if (!holder || (onlyOfJobId !== undefined && onlyOfJobId !== (await readId(scope, holder)))) return 0;
-    if (isThrottling(holder)) refuse('Ending a deduplication ttl early', 'use another deduplication id');
+    if (isThrottling(holder))
+      refuse('Ending a deduplication ttl early', 'remove its job, or use another deduplication id');
     await releaseKey(scope, holder);
     return 1;
   });

@@ -17,6 +17,14 @@ export interface Envelope {
   readonly startedResetAt?: number;
   /** What `changeDelay` has set, and how many attempts the job had had by then. */
   readonly changedDelay?: { readonly delayMs: number; readonly attempts: number };
+  /** The log rows that were written from outside the job's processor. */
+  readonly lateRows?: readonly RowLine[];
+}
+
+/** A row of a job's log, and the attempt in or after which it was written. That is 0 before the first attempt. */
+export interface RowLine {
+  readonly attempt: number;
+  readonly line: string;
 }
 
 /** What a job in a flow knows about one of its children. */

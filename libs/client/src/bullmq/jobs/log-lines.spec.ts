@@ -1,7 +1,8 @@
 import type { Attempt, Job, SynodClient } from '../../index.js';
 import { warn } from '../errors.js';
+import type { RowLine } from './envelope.js';
 import { warnOfDroppedStacks, warnOfLongFailure } from './failures.js';
-import { clearedNote, lineOfRow, readRows } from './log-lines.js';
+import { GAP, clearedNote, lineOfRow, readRows } from './log-lines.js';
 
 jest.mock('../errors.js', () => ({ warn: jest.fn() }));
 beforeEach(() => jest.mocked(warn).mockClear());
@@ -11,19 +12,19 @@ function anAttempt(attempt: number, log: string, state = 'failed'): Attempt {
 }
 
 /** Reads the rows of these attempts. A long log is served as its end, which starts within a line. */
-function rowsOf(attempts: Attempt[], keepLogs?: number): Promise<string[]> {
+function rowsOf(attempts: Attempt[], keepLogs?: number, lateRows: RowLine[] = []): Promise<string[]> {
   const logs = () => [{ stream: 'stdout', truncated: true, data: Buffer.from('art\nlast\n') }];
-  return readRows({ logs } as unknown as SynodClient, { jobId: 'j', attempts }, keepLogs);
+  return readRows({ logs } as unknown as SynodClient, { jobId: 'j', attempts }, lateRows, keepLogs);
 }
 
 const LONG = 'x'.repeat(4_096);
 
 it.each([
-  ['the start of a long log', [anAttempt(1, LONG)]],
-  ['the attempts that a record has dropped', [anAttempt(2, 'last\n')]],
-  ['the last rows of a worker that died', [anAttempt(1, '', 'lost')]],
-])('a read that lacks %s warns, and returns only whole rows', async (_, attempts) => {
-  expect(await rowsOf(attempts)).toEqual(['last']);
+  ['the start of a long log', [anAttempt(1, LONG)], [GAP, 'last']],
+  ['the attempts that a record has dropped', [anAttempt(2, 'last\n')], [GAP, 'last']],
+  ['the last rows of a worker that died', [anAttempt(1, '', 'lost')], [GAP, 'last', GAP]],
+])('a read that lacks %s marks the gap, warns, and returns only whole rows', async (_, attempts, rows) => {
+  expect(await rowsOf(attempts)).toEqual(rows);
   expect(warn).toHaveBeenCalledTimes(1);
 });
 
@@ -33,10 +34,17 @@ it('a read does not warn of missing rows that keepLogs or clearLogs would have d
   expect(warn).not.toHaveBeenCalled();
 });
 
-it('a row that no log can hold is cut, with a warning', () => {
+it('late rows follow the rows of their attempts, and a later attempt can clear them', async () => {
+  const lateRows = [0, 1].map((attempt) => ({ attempt, line: `after ${attempt}` }));
+  const first = anAttempt(1, 'one\n');
+  expect(await rowsOf([first, anAttempt(2, 'two\n')], 0, lateRows)).toEqual(['after 0', 'one', 'after 1', 'two']);
+  expect(await rowsOf([first, anAttempt(2, `${clearedNote(1)}\n`)], 0, lateRows)).toEqual(['after 1']);
+});
+
+it('a row that no log can hold is cut, says so, and causes a warning', () => {
   expect(lineOfRow('x'.repeat(200_000))).toHaveLength(200_000);
   expect(warn).not.toHaveBeenCalled();
-  expect(JSON.parse(lineOfRow('\n'.repeat(200_000)))).toHaveLength(40_000);
+  expect(JSON.parse(lineOfRow('\n'.repeat(200_000)))).toMatch(/^\n{40000} .* is cut\.$/);
   expect(warn).toHaveBeenCalledTimes(1);
 });
 

@@ -1,7 +1,8 @@
 // An attempt's log has a line for each row of `job.log`, for each progress update, and for this backend's own notes.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { readProgressLine, type Attempt, type Job, type SynodClient } from '../../index.js';
 import { warn } from '../errors.js';
-import { textOf } from './envelope.js';
+import { textOf, type RowLine } from './envelope.js';
 
 export const LOCK_EXPIRED = "[bullmq] The job's lock expired before the job was finished.";
 export const NOT_STARTED = '[bullmq] The worker gave the job back without starting it.';
@@ -19,14 +20,16 @@ const BACK_OFF = /(?<=^|\n)\[bullmq\] The next attempt follows in ([\d.]+) ms\.\
 /** How much of an attempt's log its record keeps. */
 const TAIL_BYTES = 4_096;
 /** How much of an attempt's log its worker keeps. */
-export const WORKER_LOG_BYTES = 256 * 1024;
+const WORKER_LOG_BYTES = 256 * 1024;
 /** This many characters fit into a line however they are quoted. */
 const CUT_ROW_CHARACTERS = 40_000;
 
-export interface RowLine {
-  readonly attempt: number;
-  readonly line: string;
-}
+const CUT_NOTE = ' [bullmq] The rest of this row is cut.';
+/** How long after an attempt's end the archive may still be copying its log, and how often a reader looks again. */
+const COPY_MS = 5_000;
+const COPY_CHECK_MS = 100;
+
+type Logged = Pick<Job, 'jobId' | 'attempts'>;
 
 export function hasNote({ state, stdoutTail }: Attempt, note: string): boolean {
   return state === 'snoozed' && textOf(stdoutTail).endsWith(`${note}\n`);
@@ -45,7 +48,7 @@ export function lineOfRow(row: string): string {
   const line = /^("|\[progress |\[bullmq\] )|\n/.test(text) ? JSON.stringify(text) : text;
   if (Buffer.byteLength(line) < WORKER_LOG_BYTES) return line;
   warn('On Synod, a log row of 256 KiB or more is cut to its first 40,000 characters. Log a summary instead.');
-  return lineOfRow(text.slice(0, CUT_ROW_CHARACTERS));
+  return lineOfRow(text.slice(0, CUT_ROW_CHARACTERS) + CUT_NOTE);
 }
 
 /** Whether a line is a progress update or a note that the job's counters are read from. */
@@ -94,36 +97,51 @@ export async function readLines(client: SynodClient, jobId: string, attempt: Att
   return isUnreported(attempt) ? [...lines, GAP] : lines;
 }
 
-/** Returns the lines of the rows that have not been cleared, and the gaps between them. */
-export async function readRowLines(client: SynodClient, job: Pick<Job, 'jobId' | 'attempts'>): Promise<RowLine[]> {
-  const logs = await Promise.all(job.attempts.map((attempt) => readLines(client, job.jobId, attempt)));
-  if (lacksAttempts(job.attempts)) logs[0]?.unshift(GAP);
+/** Like {@link readLines}, but waits for the archive, which serves a log only once it has all of it. */
+async function readCopiedLines(client: SynodClient, jobId: string, attempt: Attempt): Promise<string[]> {
+  const mayBeCopied = attempt.state !== 'lost' && !isInRecord(attempt);
+  const untilMs = mayBeCopied ? Math.min(attempt.finishedAtMs ?? 0, Date.now()) + COPY_MS : 0;
+  for (;;) {
+    const lines = await readLines(client, jobId, attempt);
+    if (!lines.includes(GAP) || Date.now() >= untilMs) return lines;
+    await sleep(COPY_CHECK_MS);
+  }
+}
+
+/** Returns the lines of each attempt. */
+export async function readLogs(client: SynodClient, { jobId, attempts }: Logged): Promise<string[][]> {
+  const logs = await Promise.all(attempts.map((attempt) => readCopiedLines(client, jobId, attempt)));
+  if (lacksAttempts(attempts)) logs[0]?.unshift(GAP);
+  return logs;
+}
+
+/** Returns the rows that have not been cleared, and the gaps between them. A late row follows the lines of its attempt. */
+export async function readRowLines(client: SynodClient, job: Logged, lateRows: readonly RowLine[]): Promise<RowLine[]> {
+  const logs = await readLogs(client, job);
+  const logged = job.attempts.flatMap(({ attempt }, index) => (logs[index] ?? []).map((line) => ({ attempt, line })));
   const rows: RowLine[] = [];
-  for (const [index, { attempt }] of job.attempts.entries()) {
-    for (const line of logs[index] ?? []) {
-      const keptRows = CLEARED.exec(line)?.[1];
-      if (keptRows !== undefined) rows.splice(0, rows.length - Number(keptRows));
-      else if (!isJobState(line)) rows.push({ attempt, line });
-    }
+  for (const row of [...logged, ...lateRows].sort((left, right) => left.attempt - right.attempt)) {
+    const keptRows = CLEARED.exec(row.line)?.[1];
+    if (keptRows !== undefined) rows.splice(0, rows.length - Number(keptRows));
+    else if (!isJobState(row.line)) rows.push(row);
   }
   return rows;
 }
 
-/** Returns a job's rows, or the last `keepLogs` of them. Warns if some of those may be missing. */
+/** Returns a job's rows, or the last `keepLogs` of them. {@link GAP} stands wherever some may be missing. */
 export async function readRows(
   client: SynodClient,
-  job: Pick<Job, 'jobId' | 'attempts'>,
+  job: Logged,
+  lateRows: readonly RowLine[],
   keepLogs: number | undefined,
 ): Promise<string[]> {
-  const lines = (await readRowLines(client, job)).slice(-(keepLogs || Infinity)).map(({ line }) => line);
+  const lines = (await readRowLines(client, job, lateRows)).slice(-(keepLogs || Infinity)).map(({ line }) => line);
   if (lines.includes(GAP)) {
     warn(
       "Some of a job's log rows may be missing. Synod keeps the rows of the last 16 attempts, and loses those that it " +
-        "couldn't copy from their worker, as after a crash or a burst of more than 256 KiB. " +
+        "couldn't copy from their worker, as after a crash or without a log archive. " +
         'Set keepLogs, or keep rows that you need in your database.',
     );
   }
-  return lines
-    .filter((line) => line !== GAP)
-    .map((line) => (/^".*"$/s.test(line) ? (JSON.parse(line) as string) : line));
+  return lines.map((line) => (/^".*"$/s.test(line) ? (JSON.parse(line) as string) : line));
 }

@@ -65,8 +65,8 @@ export function readMethods(scope: Scope, qualifiedName: string) {
     async getJobLogs(id, start, end, ascending) {
       const job = await findJob(scope, id);
       if (!job) return { logs: [], count: 0 };
-      const { keepLogs } = (await readShownEnvelope(scope, job)).opts;
-      const rows = await readRows(scope.client, job, keepLogs);
+      const { opts, lateRows = [] } = await readShownEnvelope(scope, job);
+      const rows = await readRows(scope.client, job, lateRows, opts.keepLogs);
       return { logs: rangeOf(ascending ? rows : rows.toReversed(), start, end), count: rows.length };
     },
   } satisfies Partial<IQueueBackend>;

@@ -15,18 +15,21 @@ import { hasKeptJob } from './deduplication.js';
 import { findJob, getRecord, readId } from './find.js';
 import { stateOf } from './json.js';
 import { jobsIn } from './list.js';
-import { hasRunningTtl, isThrottling, warnOfLastingTtl } from './throttle.js';
+import { endTtl, isThrottling } from './throttle.js';
 
 /**
  * Removes a job that is not active. Returns false if the job has finished since it was read, and rejects with `aborted`
  * if it has changed in another way.
  */
 async function removeJob(scope: Scope, job: Job): Promise<boolean> {
-  const { client } = scope;
-  const { jobId, state, revision: ifRevision } = job;
-  if (isThrottling(job)) warnOfLastingTtl();
-  if (!isFinal(state) && (await hasKeptJob(scope, job)))
+  if (!isFinal(job.state) && (await hasKeptJob(scope, job)))
     warn("On Synod, removing a job doesn't discard the job that keepLastIfActive has kept to run after it.");
+  const isRemoved = await removeRecord(scope, job);
+  if (isRemoved && isThrottling(job)) await endTtl(scope, job);
+  return isRemoved;
+}
+
+async function removeRecord({ client }: Scope, { jobId, state, revision: ifRevision }: Job): Promise<boolean> {
   if (isFinal(state)) {
     await client.delete(jobId, { ifRevision, immediate: true }).catch(ignoring('notFound'));
     return true;
@@ -141,7 +144,6 @@ export function removeMethods(scope: Scope) {
       if (!force && (await readQueue(scope))?.running) throw new Error('Cannot obliterate queue with active jobs');
       for (const { scheduleId } of await schedulesOf(scope))
         await client.schedules.delete(scheduleId).catch(ignoring('notFound'));
-      if (await hasRunningTtl(scope)) warnOfLastingTtl();
       for (const filter of [
         { queue, labels: FLOW_LABELS },
         { queue, handler: handlerOf(queue), childJobs: true },
@@ -150,6 +152,8 @@ export function removeMethods(scope: Scope) {
         const states = ['succeeded', 'failed', 'cancelled'] as const;
         await removeJobs(scope, await collect(client.list({ ...filter, states, view: 'summary', pageSize: 1_000 })));
       }
+      // A `ttl` may outlast its job, so nothing shows whether the queue has one.
+      await endTtl(scope);
       await resetSettings(scope);
       return 0;
     },

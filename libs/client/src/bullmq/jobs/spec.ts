@@ -26,8 +26,9 @@ export function specOf(queue: string, envelope: Envelope): HandlerJob {
     handler: { handler: handlerOf(queue), payload: encode(envelope) },
     labels: { name: labelOf(name) },
     priority: negated(opts.priority),
-    // BullMQ's worker decides on each retry and its wait, and on how often a job may stall.
+    // BullMQ's worker decides on each retry and its wait.
     retry: { maxAttempts: Math.min(attempts, MAX_ATTEMPTS) },
+    // This is only a backstop: the next worker fails a job that has stalled more often than its `maxStalledCount`.
     maxLostAttempts: MAX_ATTEMPTS,
     // Most processors take no signal, so a lease couldn't stop them. It would only discard their results.
     mode: 'atLeastOnce',

@@ -10,6 +10,8 @@ export interface Addition {
   readonly jobId?: string | undefined;
   /** Set if submitting `spec` is not enough. It adds the job, and returns its id or that of the job it duplicates. */
   readonly submit?: () => Promise<string>;
+  /** Set if the job may duplicate one that the cluster wouldn't notice. It returns that job's id, if there is one. */
+  readonly findOriginal?: () => Promise<string | undefined>;
 }
 
 /** Returns a rejection handler that refuses specs with aliases if the cluster is too old for them. */

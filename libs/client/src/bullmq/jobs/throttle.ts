@@ -1,36 +1,56 @@
-// A deduplication id that lasts for a time, whatever becomes of its job, is an idempotency key.
+// A deduplication id that lasts for a time, even if its job ends and is not kept, is an idempotency key. Removing the job
+// by hand ends that time, but the cluster can't free such a key. So the removal leaves an end mark, which is a cancelled
+// job that BullMQ doesn't see. The idempotency key of each later job depends on the newest marks.
 import { SynodClientError, type Job, type SubmitResult } from '../../index.js';
-import { hasCode, refuse, warn } from '../errors.js';
-import { keyOf } from '../names.js';
+import { hasCode, refuse } from '../errors.js';
+import { hashOf, keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { newestWithKey } from './find.js';
 import { refusingOldCluster, type Addition } from './submit.js';
 
 const TTL_LABEL = 'bullmq.ttl';
+/** No worker has this handler. */
+const END_MARK_HANDLER = 'bullmq-ttl-end';
+/** The key of the marks for a whole queue. The key of a mark for one id starts with it. */
+const END_MARK_KEY = 'ttl-end';
+/** Keeps a mark from counting as a waiting job in the moment before it is cancelled. */
+const END_MARK_DELAY_MS = 86_400_000;
 
-/** For each queue, when the last `ttl` ends that this process has started. A removed job leaves no other trace of it. */
-const ttlEndsMs = new Map<string, number>();
+/** Returns the idempotency key that stands for the `ttl` of a deduplication id. */
+export async function readTtlKey(scope: Scope, id: string): Promise<string> {
+  const key = keyOf('throttle', id);
+  const marks = await Promise.all([newestWithKey(scope, END_MARK_KEY), newestWithKey(scope, `${END_MARK_KEY}:${key}`)]);
+  const markIds = marks.map((mark) => mark?.jobId ?? '').join('');
+  return markIds ? `${scope.queue}:${hashOf(markIds, 12)}:${key}` : `${scope.queue}:${key}`;
+}
 
-/** The queues for which {@link checkForeignTtl} is reading. */
-const checkedQueues = new Set<string>();
+/** Ends the `ttl` of a job that has been removed, or else every `ttl` of the queue. */
+export async function endTtl({ client, queue }: Scope, job?: Job): Promise<void> {
+  const { jobId } = await client.submit({
+    queue,
+    handler: { handler: END_MARK_HANDLER },
+    uniqueKey: job ? `${END_MARK_KEY}:${job.spec.uniqueKey}` : END_MARK_KEY,
+    onDuplicate: 'allow',
+    delayMs: END_MARK_DELAY_MS,
+    // With a keep policy, the queue's completed jobs don't push the mark out of the history.
+    keep: {},
+  });
+  await client.cancel(jobId, { reason: 'this only marks the end of a deduplication ttl' });
+}
 
 /** Adds a job, or returns undefined if an earlier job's `ttl` has not passed. */
 export async function submitThrottled(
-  { client, queue }: Scope,
+  { client }: Scope,
   { spec }: Addition,
-  id: string,
-  ttlMs: number,
+  { id, ttlKey, ttlMs }: { readonly id: string; readonly ttlKey: string; readonly ttlMs: number },
 ): Promise<SubmitResult | undefined> {
-  const key = keyOf('throttle', id);
   const labels = { ...spec.labels, [TTL_LABEL]: String(ttlMs) };
   try {
-    const result = await client.submit(
+    return await client.submit(
       // A refused submission doesn't say which job has the idempotency key. The unique key serves to find it.
-      { ...spec, labels, uniqueKey: key, onDuplicate: 'allow' },
-      { idempotencyKey: `${queue}:${key}`, idempotencyKeyLifetimeMs: ttlMs },
+      { ...spec, labels, uniqueKey: keyOf('throttle', id), onDuplicate: 'allow' },
+      { idempotencyKey: ttlKey, idempotencyKeyLifetimeMs: ttlMs },
     );
-    ttlEndsMs.set(queue, Math.max(ttlEndsMs.get(queue) ?? 0, Date.now() + ttlMs));
-    return result;
   } catch (error) {
     if (error instanceof SynodClientError && error.facts.reason === 'IDEMPOTENCY_KEY_REUSED') return undefined;
     if (hasCode(error, 'invalidArgument') && error.message.includes('must be from 1000'))
@@ -47,42 +67,7 @@ export function isThrottling({ spec, submittedAtMs }: Job): boolean {
   return submittedAtMs + Number(spec.labels?.[TTL_LABEL]) > Date.now();
 }
 
-/** Whether this process has started a `ttl` in the queue that has not passed. */
-export function hasStartedTtl({ queue }: Scope): boolean {
-  return (ttlEndsMs.get(queue) ?? 0) > Date.now();
-}
-
-/** Like {@link hasStartedTtl}, but also finds the unfinished jobs of other processes. */
-export async function hasRunningTtl(scope: Scope): Promise<boolean> {
-  if (hasStartedTtl(scope)) return true;
-  const { client, queue } = scope;
-  const states = ['waiting', 'ready', 'assigned', 'running'] as const;
-  for await (const job of client.list({ queue, states, view: 'summary', pageSize: 1_000 })) {
-    if (isThrottling(job)) return true;
-  }
-  return false;
-}
-
 export async function findThrottling(scope: Scope, id: string): Promise<Job | undefined> {
   const job = await newestWithKey(scope, keyOf('throttle', id));
   return job && isThrottling(job) ? job : undefined;
-}
-
-/**
- * Warns if another process has started a `ttl` for the id of a job that is added without one. A read before each such
- * job would end batching, so this runs beside the submission, and for one job of a queue at a time.
- */
-export async function checkForeignTtl(scope: Scope, id: string): Promise<void> {
-  if (checkedQueues.has(scope.queue)) return;
-  checkedQueues.add(scope.queue);
-  const job = await findThrottling(scope, id).catch(() => undefined);
-  checkedQueues.delete(scope.queue);
-  if (job)
-    warn("On Synod, another process's deduplication ttl doesn't stop a job without a ttl. Give both the same ttl.");
-}
-
-export function warnOfLastingTtl(): void {
-  warn(
-    "On Synod, remove, drain, clean and obliterate don't end a deduplication ttl, so jobs with that id are dropped until it has passed. Use another deduplication id meanwhile.",
-  );
 }

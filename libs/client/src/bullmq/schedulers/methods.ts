@@ -1,7 +1,7 @@
 // A job scheduler is a schedule. The cluster fires it, so no delayed job stands for its next run.
-import type { IQueueBackend, JobSchedulerJobOptions, JobsOptions } from 'bullmq';
+import type { IQueueBackend, JobsOptions } from 'bullmq';
 import type { Schedule } from '../../index.js';
-import { ignoring, retryOnConflict } from '../errors.js';
+import { ignoring, refuse, retryOnConflict } from '../errors.js';
 import { setLimitKey } from '../jobs/limit-key.js';
 import { specOf } from '../jobs/spec.js';
 import { collect, mapInParallel, rangeOf } from '../lists.js';
@@ -45,14 +45,15 @@ export function schedulerMethods(scope: Scope, queueName: string) {
   return {
     async addJobScheduler(id, firstMs, data, options, { name, ...given }, nextOptions) {
       const repeat = given as Repeat;
+      // BullMQ numbers the next run from 1, or after the option `count`.
+      const { count = 1, utc } = (nextOptions as { repeat?: { count?: number; utc?: boolean } }).repeat ?? {};
+      if (utc) refuse("BullMQ 5's option utc", "use tz: 'UTC'");
       // BullMQ ignores these options in a template, which may have them from the queue's defaults.
       const { jobId: _jobId, delay: _delay, deduplication: _deduplication, ...opts }: JobsOptions = options;
       const template = { name, data: JSON.parse(data) as unknown, opts: { ...opts, repeat }, repeatJobKey: id };
       const job = setLimitKey(specOf(scope.queue, template), scope.limitKey, { queueName, name, data: template.data });
       const startsByDate = repeat.startDate ? repeat.startDate <= Date.now() : !repeat.offset;
       const startsNow = repeat.every ? startsByDate : nextOptions.delay === 0;
-      // BullMQ numbers the next run from 1, or after the option `count`.
-      const { count = 1 } = (nextOptions as JobSchedulerJobOptions).repeat ?? {};
       const limit = Math.floor(repeat.limit ?? Infinity) - count + 1;
       const scheduleId = scheduleIdOf(scope, id);
       const jobId = await upsertScheduler(scope, { scheduleId, template, job, repeat, startsNow, limit });

@@ -1,5 +1,5 @@
 import type { Schedule, ScheduleSpec, ScheduleTiming } from '../../index.js';
-import { refuse, warn } from '../errors.js';
+import { refuse } from '../errors.js';
 import type { Scope } from '../scope.js';
 import { clockRuleOf } from './clock-changes.js';
 import { translatePattern } from './pattern.js';
@@ -69,9 +69,9 @@ async function patternTimes({ client }: Scope, repeat: Repeat): Promise<Times> {
   if (mergesAtMs !== undefined && mergesAtMs <= endDate) {
     const [firstMs] = await client.schedules.preview(timing, { afterMs: mergesAtMs - 1, count: 1 });
     if (firstMs === mergesAtMs) {
-      warn(
-        `On Synod, the pattern "${pattern}" fires only once for all of its times in the hour that daylight saving time skips in ${timeZone}. ` +
-          'Choose another hour, or the time zone UTC.',
+      refuse(
+        `The pattern "${pattern}", which has several times in the hour that daylight saving time skips in ${timeZone},`,
+        "they would share one run. Choose another hour, or tz: 'UTC'",
       );
     }
   }

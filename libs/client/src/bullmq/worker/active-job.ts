@@ -24,12 +24,12 @@ export class ActiveJob {
   /** True while the processor runs, which it may do after it has moved its job. */
   isProcessing = false;
   logRows: Promise<number> | undefined;
-  /** The size of the rows that this attempt has logged, and not cleared. */
-  logBytes = 0;
   /** A line for the end of the attempt's log, which is the part that its record keeps. */
   closingNote: string | undefined;
   onRecorded!: (recorded: Recorded) => void;
   private resolveEnding!: (ending: Ending) => void;
+  /** How many lines wait for room in the log. */
+  private waitingLines = 0;
   private lastWrite: Promise<unknown> | undefined;
   readonly ending = new Promise<Ending>((resolve) => (this.resolveEnding = resolve));
   readonly recorded = new Promise<Recorded>((resolve) => (this.onRecorded = resolve));
@@ -48,11 +48,24 @@ export class ActiveJob {
     return written;
   }
 
+  /** Calls `append` once `line` fits into the log without pushing out lines that the archive still has to copy. */
+  async writeToLog(line: string, append: () => void): Promise<void> {
+    const bytes = Buffer.byteLength(line);
+    if (this.waitingLines === 0 && this.context.hasRoomInLog(bytes)) return append();
+    this.waitingLines += 1;
+    await this.write(async () => {
+      await this.context.untilRoomInLog(bytes);
+      this.waitingLines -= 1;
+      append();
+    });
+  }
+
   /** Ends the attempt, and resolves with what the cluster has recorded. Only the first ending counts. */
   async end(ending: Ending): Promise<Recorded> {
-    if (this.closingNote && !this.hasEnded) this.context.log(this.closingNote);
+    const closingNote = this.hasEnded ? undefined : this.closingNote;
     this.hasEnded = true;
     if (this.lastWrite) await this.lastWrite;
+    if (closingNote) this.context.log(closingNote);
     this.resolveEnding(ending);
     return this.recorded;
   }

@@ -11,7 +11,7 @@ import { readQueue, type Scope } from '../scope.js';
 import { WakeUp } from '../wake-up.js';
 import type { ActiveJob, Context } from './active-job.js';
 import { Limiter } from './limiter.js';
-import { prepareJob } from './prepare.js';
+import { checkReadAccess, prepareJob } from './prepare.js';
 import { createSession } from './session.js';
 import { SpareSlots } from './spare-slots.js';
 
@@ -126,6 +126,7 @@ export class Intake {
         // A later change costs a new session, so a worker with a processor is expected to run it.
         this.session.allowPrefetching(this.worker?.['processFn'] !== undefined);
         await this.session.start().catch(ignoring('closed'));
+        void checkReadAccess(this.scope, this.onError);
         this.isAccepted = true;
         this.wakeUp.notify();
       },
@@ -224,7 +225,7 @@ export class Intake {
   }
 
   private async handle(context: Context): Promise<unknown> {
-    const job = await prepareJob(this.scope, context, this.options);
+    const job = await prepareJob(this.scope, context, this.options, this.onError);
     this.unrecorded.set(context.fencingToken, job);
     if (context.isPrefetched) this.spareSlots.enable();
     this.offered.push(job);

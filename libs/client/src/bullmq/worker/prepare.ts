@@ -1,29 +1,48 @@
 import type { WorkerOptions } from 'bullmq';
 import type { Attempt, Job } from '../../index.js';
-import { hasCode, warn } from '../errors.js';
+import { hasCode, refusal, warn } from '../errors.js';
 import { isGenerated } from '../flows/ids.js';
 import { START_UNKNOWN, countersNote, hasStalled } from '../jobs/counters.js';
 import { decode, type Child, type Envelope } from '../jobs/envelope.js';
 import { jobJson, newJobJson } from '../jobs/json.js';
 import { NOT_STARTED } from '../jobs/log-lines.js';
 import { warnOfExpiringIds } from '../jobs/retention.js';
-import type { Scope } from '../scope.js';
+import { readQueue, type Scope } from '../scope.js';
 import { ActiveJob, type Context } from './active-job.js';
 
 const READ_AGAIN_MS = 5_000;
 /** A record keeps only 16 attempts, so what is in none of these last ones is recorded again. */
 const RECENT_ATTEMPTS = 12;
 
+type OnError = (error: unknown) => void;
+
+/** Without a job's record, a worker can't count its stalls and attempts, or tell which of its children has failed. */
+function unreadableJobs(): Error {
+  return refusal(
+    "A worker whose process can't read its jobs",
+    'it could not obey maxStalledCount or attempts, so it leaves the jobs that it must read in their queue. ' +
+      'Give useSynod() a token with the role submitter besides its workerToken. It must cover all queues of a flow.',
+  );
+}
+
+/** Reports at a worker's start that it can't read jobs. Otherwise only the first retry would show that. */
+export async function checkReadAccess(scope: Scope, onError: OnError): Promise<void> {
+  await readQueue(scope).catch((error: unknown) => {
+    if (hasCode(error, 'permissionDenied', 'unauthenticated')) onError(unreadableJobs());
+  });
+}
+
 /** Describes an assigned job to BullMQ. A first attempt needs no request for that. */
 export async function prepareJob(
   scope: Scope,
   context: Context,
   { name, maxStalledCount = 1, skipStalledCheck, removeOnComplete }: WorkerOptions,
+  onError: OnError,
 ): Promise<ActiveJob> {
   const envelope = decode(context.payload);
   // The job doesn't depend on this check, so it neither waits for it nor fails with it.
   if (!removeOnComplete && keepsItsId(envelope)) warnOfExpiringIds(scope).catch(() => undefined);
-  const record = context.attempt > 1 ? await readRecord(scope, context, context.jobId) : undefined;
+  const record = context.attempt > 1 ? await readRecord(scope, context, context.jobId, onError) : undefined;
   const json = record
     ? jobJson(record, envelope)
     : newJobJson(envelope, context.jobId, context.priority, context.nominalMs);
@@ -49,7 +68,7 @@ export async function prepareJob(
   if (stallsSinceRetry && json.stalledCounter > maxStalledCount && !envelope.repeatJobKey) {
     json.deferredFailure = 'job stalled more than allowable limit';
   }
-  const failed = await findFatalChild(scope, context, envelope);
+  const failed = await findFatalChild(scope, context, envelope, onError);
   if (failed) json.deferredFailure = `child ${failed.key} failed`;
   const job = new ActiveJob(context, envelope, json, earlier);
   if (record && context.attempt > RECENT_ATTEMPTS) job.closingNote = countersNote(json);
@@ -70,17 +89,20 @@ function warnOfRepeat(previous: Attempt | undefined, skipStalledCheck = false): 
 }
 
 /** Returns a failed child with `failParentOnFailure`. A child without a result may also be unfinished. */
-async function findFatalChild(scope: Scope, context: Context, envelope: Envelope): Promise<Child | undefined> {
+async function findFatalChild(
+  scope: Scope,
+  context: Context,
+  envelope: Envelope,
+  onError: OnError,
+): Promise<Child | undefined> {
   const { children } = envelope;
   if (!children) return undefined;
   const withoutResult = children.filter(({ step }) => !(step in context.resultTexts));
   const suspects = withoutResult.filter(({ onFailure }) => onFailure === 'failParent');
   const mayContinue = withoutResult.some(({ onFailure }) => onFailure === 'continueParent');
   if (suspects.length === 0 && !(mayContinue && withoutResult.length > 1)) return undefined;
-  const flowId = (await readRecord(scope, context, context.jobId))?.parent;
-  const flow = flowId && (await readRecord(scope, context, flowId));
-  // Unless a child with `continueParentOnFailure` has started the parent, one of the suspects has failed.
-  if (!flow) return mayContinue ? undefined : suspects[0];
+  const { parent = '' } = await readRecord(scope, context, context.jobId, onError);
+  const flow = await readRecord(scope, context, parent, onError);
   const failed = new Set(flow.parts?.steps.filter(({ allowedFailures }) => allowedFailures).map(({ name }) => name));
   const fatal = suspects.find(({ step }) => failed.has(step));
   if (withoutResult.some(({ step }) => !failed.has(step))) warnOfEarlyStart(flow, envelope, fatal !== undefined);
@@ -99,19 +121,13 @@ function warnOfEarlyStart({ spec }: Job, { opts }: Envelope, willFail: boolean):
     );
 }
 
-async function readRecord({ client }: Scope, context: Context, jobId: string): Promise<Job | undefined> {
+async function readRecord({ client }: Scope, context: Context, jobId: string, onError: OnError): Promise<Job> {
   const stop = new AbortController();
   context.whenAborted(() => stop.abort());
   try {
     return await client.get(jobId, { signal: stop.signal, loadResult: false });
   } catch (error) {
-    if (hasCode(error, 'permissionDenied', 'unauthenticated')) {
-      warn(
-        "This process can't read jobs, so maxStalledCount has no effect, a retried job gets all its attempts again, and a processor doesn't see the progress and errors of earlier attempts. " +
-          'Give useSynod() a token with the role submitter besides its workerToken.',
-      );
-      return undefined;
-    }
+    if (hasCode(error, 'permissionDenied', 'unauthenticated')) onError(unreadableJobs());
     // The job is not at fault, so it must not lose an attempt.
     context.log(NOT_STARTED);
     return context.giveBack(READ_AGAIN_MS);
