@@ -156,6 +156,15 @@ export function testKeptWork(suite: Suite): void {
         },
       );
 
+      test("the logs of many short jobs are whole, although together they exceed their worker's memory", async () => {
+        const jobs = await queue.addBulk(Array.from({ length: 60 }, () => node()));
+        const longRows = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(50_000));
+        work((job) => Promise.all(longRows.map((row) => job.log(row))), { concurrency: 30 });
+        await untilCounts({ completed: jobs.length });
+        const logs = await Promise.all(jobs.map(rowsOf));
+        expect(logs.filter((log) => log.join() !== longRows.join())).toHaveLength(0);
+      });
+
       test("a failed listener's row follows a log that exceeds the buffer", async () => {
         await queue.add('import', {});
         const worker = work((job) => Promise.all(rows.map((row) => job.log(row))).then(fail));

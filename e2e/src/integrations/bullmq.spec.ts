@@ -450,7 +450,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
     await children[2]?.job.retry();
     expect(await job.waitUntilFinished(events)).toEqual(['good', 'flaky']);
     await worker.close();
-    await flows.add(flow);
+    await expect(flows.add(flow)).rejects.toMatchObject(REFUSAL);
     expect(await queue.getJobCounts()).toMatchObject({ waiting: 0, completed: 2, failed: 0 });
     await job.remove({ removeChildren: false });
     await flows.add(flow);

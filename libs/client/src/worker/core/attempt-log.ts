@@ -32,6 +32,7 @@ export class AttemptLog {
   private end = 0;
   private keptBytes = 0;
   private over = false;
+  private onArchived: (() => void) | undefined;
   /** How far the archive has read. */
   private archived = 0;
   /** True from when a writer has waited for the archive in vain until the archive reads again. */
@@ -62,6 +63,17 @@ export class AttemptLog {
   hasRoomFor(bytes: number): boolean {
     const unarchived = this.end - this.archived;
     return unarchived === 0 || unarchived + bytes + TAIL_BYTES <= MAX_KEPT_BYTES || this.isArchiveStalled || this.over;
+  }
+
+  /** Whether the log, with this many more bytes, would be too long for its job's record and not wholly archived. */
+  needsArchive(moreBytes = 0): boolean {
+    const end = this.end + moreBytes;
+    return end >= TAIL_BYTES && end > this.archived;
+  }
+
+  /** Calls `listener` when the archive has read to the end. It replaces the previous listener. */
+  whenArchived(listener: () => void): void {
+    this.onArchived = listener;
   }
 
   /** Resolves when {@link hasRoomFor} is true. It serves one writer at a time. */
@@ -167,6 +179,7 @@ export class AttemptLog {
     this.archived = position;
     this.isArchiveStalled = false;
     this.wakeWriter?.();
+    if (position === this.end) this.onArchived?.();
   }
 
   private wake(): void {

@@ -5,6 +5,7 @@ import { checkFraction, progressLine, progressValueText } from '../../output/pro
 import { textOf, unlessThrown } from '../../values/text-of.js';
 import { warnOnce } from '../../warnings.js';
 import { AttemptDetails } from './attempt-details.js';
+import type { ArchiveBacklog } from './archive-backlog.js';
 import { AttemptLog } from './attempt-log.js';
 import { abortInAttempt } from './attempt-scope.js';
 import { WAITING, type AttemptStart, type AttemptState, type StopCause, type StopRequest } from './attempt-state.js';
@@ -53,8 +54,8 @@ export interface AttemptModules {
   readonly clock: Clock;
   readonly safeguards: readonly Safeguard[];
   readonly logOutput: LogOutput | undefined;
-  /** Whether the cluster copies long logs to an archive. */
-  readonly hasArchive?: (() => boolean) | undefined;
+  /** Returns the worker's finished logs that the archive has yet to read, or undefined if the cluster has no archive. */
+  readonly archiveBacklog?: (() => ArchiveBacklog | undefined) | undefined;
   createDurableRun(attempt: HeldAttempt, assignment: WireAssignment): DurableRun;
   createStore(attempt: HeldAttempt): AttemptStore;
   /** See {@link GuardedAttempt.failWithUncaught}. */
@@ -93,6 +94,8 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
   durableRun: DurableRun | undefined;
   /** The attempt's log, or undefined if it was never written or read. */
   writtenLog: AttemptLog | undefined;
+  /** True if the handler has asked for room in its log, and so waits for the archive. */
+  waitsForArchive = false;
   /** Set if the job has a journal. */
   readonly replayLog: ReplayLog | undefined;
   /** Set if the payload is secret. Such a payload is never in the value store, so the assignment has it. */
@@ -186,11 +189,16 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
   }
 
   hasRoomInLog(bytes: number): boolean {
-    return this.readableLog().hasRoomFor(bytes) || !this.modules.hasArchive?.();
+    const backlog = this.modules.archiveBacklog?.();
+    if (backlog === undefined) return true;
+    this.waitsForArchive = true;
+    const log = this.readableLog();
+    return log.hasRoomFor(bytes) && (backlog.hasRoom || !log.needsArchive(bytes));
   }
 
   async untilRoomInLog(bytes: number): Promise<void> {
-    if (!this.hasRoomInLog(bytes)) await this.readableLog().untilRoomFor(bytes);
+    if (this.hasRoomInLog(bytes)) return;
+    await Promise.all([this.readableLog().untilRoomFor(bytes), this.modules.archiveBacklog?.()?.untilRoom()]);
   }
 
   giveBack(delayMs: number): never {

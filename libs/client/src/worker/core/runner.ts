@@ -12,6 +12,7 @@ import { AttemptStore, NO_TRANSFERS, type StoreProblem, type ValueTransfers } fr
 import { storeEnd } from '../stored-values/stored-ends.js';
 import { createAttempt, REASONS, type AttemptModules, type HeldAttempt } from './attempt.js';
 import type { AttemptEvents } from './attempt-events.js';
+import type { ArchiveBacklog } from './archive-backlog.js';
 import type { AttemptLog } from './attempt-log.js';
 import { runInAttempt, runOutsideAttempts } from './attempt-scope.js';
 import { occupiesSlot, type AttemptStart, type StopCause, type StopRequest } from './attempt-state.js';
@@ -51,8 +52,8 @@ export interface RunnerModules {
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
   readonly events?: Pick<AttemptEvents, 'emit' | 'unrecorded'>;
   readonly logOutput?: LogOutput | undefined;
-  /** Whether the cluster copies long logs to an archive. */
-  readonly hasArchive?: () => boolean;
+  /** Returns the backlog for the cluster's log archive, or undefined if the cluster has none. */
+  readonly archiveBacklog?: () => ArchiveBacklog | undefined;
   /** Without a journal, a handler that uses durable steps fails. */
   readonly journal?: JournalWriter;
   /** Without this, an attempt that needs the value store fails. */
@@ -99,7 +100,7 @@ export class AttemptRunner {
     private readonly handlers: ReadonlyMap<string, Handler>,
     private readonly modules: RunnerModules,
   ) {
-    const { clock, journal, logOutput, safeguards = [], hasArchive } = modules;
+    const { clock, journal, logOutput, safeguards = [], archiveBacklog } = modules;
     const runs = new AttemptRuns({
       clock,
       journal,
@@ -111,7 +112,7 @@ export class AttemptRunner {
       clock,
       safeguards,
       logOutput,
-      hasArchive,
+      archiveBacklog,
       createDurableRun: (attempt, assignment) => runs.create(attempt, assignment),
       createStore: (attempt) => this.createStore(attempt),
       failWithUncaught: (attempt, error) => this.failWithUncaught(attempt, error),
@@ -435,7 +436,15 @@ export class AttemptRunner {
   /** Forgets an attempt, but keeps its log readable for a while. */
   private drop(attempt: HeldAttempt): void {
     this.held.delete(attempt.fencingToken);
-    if (attempt.writtenLog !== undefined && !isForgotten(attempt)) this.recentLogs.add(attempt, attempt.writtenLog);
+    if (attempt.writtenLog !== undefined && !isForgotten(attempt)) this.keepLog(attempt, attempt.writtenLog);
+  }
+
+  private keepLog({ jobId, attempt, queue, waitsForArchive }: HeldAttempt, log: AttemptLog): void {
+    const addToRecent = () => this.recentLogs.add({ jobId, attempt, queue }, log);
+    const backlog = waitsForArchive && log.needsArchive() ? this.modules.archiveBacklog?.() : undefined;
+    if (backlog === undefined) return addToRecent();
+    log.close();
+    backlog.add(`${jobId}/${attempt}`, log, addToRecent);
   }
 
   /** The log of an attempt that is running on this worker or finished recently. */
@@ -444,7 +453,7 @@ export class AttemptRunner {
       if (held.jobId !== jobId || held.attempt !== attempt || isForgotten(held)) continue;
       return held.state.kind === 'ended' ? held.writtenLog : held.readableLog();
     }
-    return this.recentLogs.find(jobId, attempt);
+    return this.recentLogs.find(jobId, attempt) ?? this.modules.archiveBacklog?.()?.find(`${jobId}/${attempt}`);
   }
 
   /** Lists the running attempts whose logs the cluster should copy: long attempts, and those whose logs fill up. */

@@ -33,6 +33,7 @@ import type { HeldAttempt } from './attempt.js';
 import type { AttemptEvents } from './attempt-events.js';
 import { AttemptWarnings } from './attempt-warnings.js';
 import { Availability } from './availability.js';
+import { ArchiveBacklog } from './archive-backlog.js';
 import type { LogOutput } from './log-output.js';
 import { AttemptRunner, NOT_STARTED } from './runner.js';
 import type { Safeguard } from './safeguard.js';
@@ -100,6 +101,7 @@ export class Session {
   private readonly safeguards: readonly Safeguard[];
   private readonly availability: Availability;
   private readonly logs: LogPusher;
+  private readonly archiveBacklog = new ArchiveBacklog(systemTime);
   private readonly values: AttemptValues;
   private readonly stream: WorkerSession;
   private phase: 'idle' | 'running' | 'draining' | 'stopped' = 'idle';
@@ -187,7 +189,7 @@ export class Session {
       warnings: this.warnings,
       events: modules.events,
       logOutput: options.logOutput,
-      hasArchive: () => this.opened?.welcome.copiesOutput === true,
+      archiveBacklog: () => (this.opened?.welcome.copiesOutput ? this.archiveBacklog : undefined),
       values: this.values,
       isAdapter: options.isAdapter,
       journal: {
