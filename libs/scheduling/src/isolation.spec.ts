@@ -111,6 +111,7 @@ describe('a job that kills its worker', () => {
     [4, [undefined, undefined, 1, 0]],
     [10, [...Array<undefined>(5).fill(undefined), 8, 4, 2, 1, 0]],
     [14, [...Array<undefined>(7).fill(undefined), 8, 4, 2, 1, 0, 0, 0]],
+    [1_000, [...Array<undefined>(10).fill(undefined), 8, 4, 2, 1, 0, 0, 0]],
   ])('with maxLostAttempts %i, the attempts may have %j neighbours', (limit, neighbours) => {
     expect(neighbours.map((_, losses) => maxNeighboursOf(losses, limit))).toEqual(neighbours);
   });

@@ -23,7 +23,7 @@ export function checkIsolation({ machine, applied, levelBefore }: CheckedEntry):
 }
 
 function isSuspect({ lostAttempts, spec }: JobRecord): boolean {
-  return lostAttempts >= 2 && 2 * lostAttempts >= spec.maxLostAttempts;
+  return lostAttempts >= 10 || (lostAttempts >= 2 && 2 * lostAttempts >= spec.maxLostAttempts);
 }
 
 /** Counts back from the last attempt, which has no neighbours: 0, 1, 2, 4 and then at most 8. */

@@ -6,6 +6,8 @@
 
 /** One loss is an ordinary failure of a host, and must not make a worker's jobs run one after the other. */
 const MIN_LOSSES_OF_SUSPECT = 2;
+/** A job that allows many losses, as those of Celery and BullMQ do, must not take its neighbours down hundreds of times. */
+const MAX_LOSSES_UNTIL_SUSPECT = 10;
 /** The most other suspects that a new suspect shares a worker with. */
 const MAX_NEIGHBOURS = 8;
 
@@ -14,7 +16,8 @@ const MAX_NEIGHBOURS = 8;
  * lost attempts, the answers after 5, 6, 7, 8 and 9 losses are 8, 4, 2, 1 and 0.
  */
 export function maxNeighboursOf(lostAttempts: number, maxLostAttempts: number): number | undefined {
-  const suspectFrom = Math.max(MIN_LOSSES_OF_SUSPECT, Math.ceil(maxLostAttempts / 2));
+  const halfOfLimit = Math.max(MIN_LOSSES_OF_SUSPECT, Math.ceil(maxLostAttempts / 2));
+  const suspectFrom = Math.min(halfOfLimit, MAX_LOSSES_UNTIL_SUSPECT);
   if (lostAttempts < suspectFrom) return undefined;
   const halvedSinceStart = MAX_NEIGHBOURS / 2 ** (lostAttempts - suspectFrom);
   const zeroForLastAttempt = 2 ** (maxLostAttempts - lostAttempts - 2);
