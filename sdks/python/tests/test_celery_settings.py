@@ -1,20 +1,24 @@
 """Takes Celery's settings, task options and signals from Celery itself, so that a new version's additions show up."""
 
 import inspect
+from collections.abc import Iterator
 from fnmatch import fnmatch
 from pathlib import Path
 from typing import Any
 
 import pytest
-from celery import Celery, Task, signals
+from celery import Celery, Task, bootsteps, signals
 from celery.app.defaults import DEFAULTS
 from celery.exceptions import ImproperlyConfigured
+from kombu import Queue
 from kombu.common import Broadcast
 
+import synod
 from synod.celery._settings import (
     ADVICE_BY_SETTING,
     NEWEST_TESTED_CELERY,
     UNSENT_SIGNALS,
+    check_application,
     check_settings,
     differences_from_celery,
     version_warning,
@@ -41,8 +45,8 @@ WORKING_SETTINGS = """
 #: These tune a broker's connections and queues, or what Celery's worker holds in its memory.
 MEANINGLESS_SETTINGS = """
     broker_channel_error_retry broker_connection_* broker_failover_strategy broker_heartbeat* broker_host
-    broker_login_method broker_native_delayed_delivery_queue_type broker_password broker_port broker_read_url
-    broker_user control_* event_* task_create_missing_queue_type task_default_delivery_mode task_default_queue_type
+    broker_login_method broker_native_delayed_delivery_queue_type broker_password broker_port broker_user
+    control_queue_* event_* task_create_missing_queue_type task_default_delivery_mode task_default_queue_type
     worker_detect_quorum_queues worker_enable_prefetch_count_reduction
     worker_enable_soft_shutdown_on_idle worker_eta_task_limit worker_lost_wait worker_pool_putlocks
     worker_proc_alive_timeout worker_send_task_events
@@ -59,7 +63,12 @@ REFUSED_VALUES = {
     "broker_transport": None,
     "result_backend": "rpc://",
     "task_protocol": 1,
+    "broker_read_url": "redis://old",
+    "broker_vhost": "2",
+    "control_exchange": "staging",
+    "worker_consumer": "shop:Consumer",
 }
+REFUSED_WITH_ACKS_LATE = "worker_cancel_long_running_tasks_on_connection_loss"
 
 WORKING_TASK_OPTIONS = """
     Request acks_* default_retry_delay expires ignore_result max_retries name priority rate_limit
@@ -76,6 +85,14 @@ SENT_SIGNALS = """
 MEANINGLESS_SIGNALS = "eventlet_*"
 
 
+@pytest.fixture(autouse=True)
+def no_cluster() -> Iterator[None]:
+    """Any call to the cluster fails its test."""
+    previous = synod.set_default_client(lambda: pytest.fail("the settings were accepted"))
+    yield
+    synod.set_default_client(previous)
+
+
 def unaccounted(names: list[str], *patterns: str) -> list[str]:
     assert names
     return [name for name in names if not any(fnmatch(name, pattern) for pattern in " ".join(patterns).split())]
@@ -89,7 +106,7 @@ def app_with(**settings: object) -> Any:
 
 def test_every_setting_works_has_no_meaning_or_is_named() -> None:
     known = (SETTINGS_OF_OTHER_COMPONENTS, WORKING_SETTINGS, MEANINGLESS_SETTINGS, *NAMED_VALUES, *REFUSED_VALUES)
-    assert unaccounted(list(DEFAULTS), *known) == []
+    assert unaccounted(list(DEFAULTS), *known) == [REFUSED_WITH_ACKS_LATE]
 
 
 def test_every_task_option_works_has_no_meaning_or_is_named() -> None:
@@ -103,9 +120,10 @@ def test_every_task_option_works_has_no_meaning_or_is_named() -> None:
         pass
 
     app.task(batch, name="batch", Strategy="batches:strategy", time_limit=5, shared=False)
-    strategy, limits = differences_from_celery(app, has_threads=True)
-    assert "Strategy of batch" in strategy
+    (limits,) = differences_from_celery(app, has_threads=True)
     assert "time_limit" in limits
+    with pytest.raises(ImproperlyConfigured, match="batch would run without its Strategy"):
+        check_application(app)
 
 
 def test_every_signal_is_sent_has_no_meaning_or_is_named() -> None:
@@ -128,6 +146,85 @@ def test_synods_own_transport_options_get_no_warning() -> None:
 def test_a_setting_that_would_send_tasks_or_results_astray_is_refused(name: str) -> None:
     with pytest.raises(ImproperlyConfigured, match=name):
         check_settings(app_with(**{name: REFUSED_VALUES[name]}))
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        {"broker_url": "synod:///2"},
+        {"broker_url": "redis://:hunter2@old/2"},
+        {"broker_url": "synod://;redis://old"},
+        {"broker_url": ["synod://", "redis://old"]},
+        {"broker_write_url": "synod:///staging"},
+        {"broker_vhost": "staging"},
+        {"broker_vhost": 2},
+        {"broker_transport_options": {"global_keyprefix": "staging:"}},
+        {"broker_transport_options": {"master_name": "staging"}},
+        {"broker_transport_options": {"queue_name_prefix": "staging-"}},
+    ],
+    ids=str,
+)
+def test_a_sender_refuses_what_kept_it_apart_from_other_applications(settings: dict[str, object]) -> None:
+    with pytest.raises(ImproperlyConfigured, match="queue names of its own") as raised:
+        app_with(**settings).connection_for_write().connect()
+    assert "hunter2" not in str(raised.value)
+
+
+@pytest.mark.parametrize("name", ["limitkey", "queue_prefix"])
+def test_a_sender_refuses_an_unknown_transport_option(name: str) -> None:
+    with pytest.raises(ImproperlyConfigured, match=f"no transport option '{name}'"):
+        app_with(broker_transport_options={name: "shop"}).send_task("charge")
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        {"broker_vhost": "/"},
+        {"broker_vhost": "0"},
+        {"broker_transport_options": {"global_keyprefix": ""}},
+        {"broker_transport_options": {"visibility_timeout": 60, "confirm_publish": True, "max_retries": 1}},
+        {"task_queues": [Queue("mail", max_priority=10, queue_arguments={"x-queue-type": "quorum"})]},
+    ],
+    ids=str,
+)
+def test_a_setting_that_decides_no_tasks_fate_is_accepted(settings: dict[str, object]) -> None:
+    app = app_with(**settings)
+    check_settings(app)
+    check_application(app)
+
+
+def test_a_worker_refuses_to_remember_revocations_for_longer(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("synod.celery._settings.REVOKE_EXPIRES", 86_400)
+    with pytest.raises(ImproperlyConfigured, match="CELERY_WORKER_REVOKE_EXPIRES"):
+        check_settings(app_with())
+
+
+def test_a_worker_refuses_to_promise_that_tasks_with_acks_late_stop_when_it_is_cut_off(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def charge() -> None:
+        pass
+
+    # These would add the tasks of other tests to the application.
+    monkeypatch.setattr("celery._state._on_app_finalizers", set())
+    app = app_with(**{REFUSED_WITH_ACKS_LATE: True})
+    app.task(charge, name="early", shared=False)
+    check_application(app)
+    app.task(charge, name="late", acks_late=True, shared=False)
+    with pytest.raises(ImproperlyConfigured, match=REFUSED_WITH_ACKS_LATE):
+        check_application(app)
+
+
+def test_a_worker_refuses_a_queue_whose_tasks_the_broker_should_expire() -> None:
+    with pytest.raises(ImproperlyConfigured, match="x-message-ttl of the queue mail"):
+        check_application(app_with(task_queues=[Queue("mail", message_ttl=60)]))
+
+
+def test_a_worker_refuses_a_bootstep_that_consumes_other_messages() -> None:
+    app = app_with()
+    app.steps["consumer"].add(bootsteps.ConsumerStep)
+    with pytest.raises(ImproperlyConfigured, match="would get no messages"):
+        check_application(app)
 
 
 def test_only_a_celery_beyond_the_manuals_newest_version_gets_a_warning(monkeypatch: pytest.MonkeyPatch) -> None:

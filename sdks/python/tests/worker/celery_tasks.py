@@ -93,12 +93,12 @@ def reject_once(self: Any) -> bool:
     return self.request.delivery_info["redelivered"]
 
 
-def _hold(self: Any, retries: int = 0) -> str:
+def _hold(self: Any, retries: int = 0, countdown: int = 0) -> str:
     note(self.request.id, "ran")
     while not Path(f"release-{self.request.id}").exists():
         time.sleep(0.02)
     if self.request.retries < retries:
-        raise self.retry(countdown=0)
+        raise self.retry(countdown=countdown)
     return "released"
 
 

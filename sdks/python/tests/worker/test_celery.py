@@ -4,6 +4,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import uuid
 from collections.abc import Iterator
 from contextlib import closing
 from datetime import datetime, timedelta, timezone
@@ -222,6 +223,24 @@ def test_revoking_spares_a_running_try_but_not_its_retry(project: Project) -> No
     assert (result.state, project.notes(result)) == ("REVOKED", ["ran", "revoked"])
 
 
+def test_a_revocation_stops_the_tries_whose_countdown_outlasts_it(project: Project) -> None:
+    day_seconds = 86_400
+    retrying, unsent = tasks.hold.delay(retries=1, countdown=day_seconds), app.AsyncResult(str(uuid.uuid4()))
+    until(lambda: project.notes(retrying))
+    app.control.revoke([retrying.id, unsent.id])
+    tasks.echo.apply_async([1], task_id=unsent.id, countdown=day_seconds)
+    project.release_task(retrying)
+    until(lambda: project.jobs_of(retrying)[0].state == "waiting")
+
+    for result in (retrying, unsent):
+        (revocation,) = project.client.list(queue="celery.revoked", unique_key=result.id)
+        project.client.change(revocation.job_id, delay=timedelta(0))
+        assert project.wait(revocation.job_id).state == "succeeded"
+        assert project.jobs_of(result)[0].state == "cancelled"
+        with pytest.raises(TaskRevokedError):
+            get(result)
+
+
 def test_revoking_with_terminate_stops_a_running_task(project: Project) -> None:
     result = tasks.hold.delay()
     until(lambda: project.notes(result))
@@ -244,6 +263,17 @@ def test_a_job_with_plain_arguments_runs_as_a_task_with_retries(project: Project
     assert project.outcomes(job_id) == ["failed", "succeeded"]
     job_id = project.client.submit({"handler": {"handler": "retry", "payload": b'{"times": 1}'}})
     assert project.wait(job_id).attempts[-1].error_type == "InvalidPayload"
+
+
+def test_a_job_with_plain_arguments_is_refused_by_a_worker_of_other_queues(project: Project) -> None:
+    def run(**options: Any) -> Job:
+        handler = {"handler": "echo", "payload": b'{"args": [1]}'}
+        spec: Any = {"handler": handler, **options}
+        return project.wait(project.client.submit(spec))
+
+    assert "doesn't consume the queue production" in run(queue="production").attempts[-1].message
+    assert run(queue="feeds").state == "succeeded"
+    assert run(queue="production", worker_labels={"celery.queue/feeds": "feeds"}).state == "succeeded"
 
 
 def test_an_unreachable_cluster_raises_kombus_error() -> None:

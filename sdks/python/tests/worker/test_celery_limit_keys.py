@@ -45,7 +45,7 @@ class Project(Harness):
         self.app = Celery(broker="synod://", backend=backend, set_as_current=False)
         self.app.conf.update(broker_transport="synod.celery:Transport", task_default_queue=self.queue)
         # Applications with equal options would share their connections.
-        self.app.conf.broker_transport_options = {"limit_key": self.key_function, "test": self.queue}
+        self.app.conf.broker_transport_options = {"limit_key": self.key_function, "client_name": self.queue}
         # Celery shares the tasks of other test modules with each new application.
         for name in [name for name in self.app.tasks if not name.startswith("celery.")]:
             self.app.tasks.unregister(name)

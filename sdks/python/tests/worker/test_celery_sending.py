@@ -48,7 +48,7 @@ def app(queue: str, tmp_path: Path) -> Any:
     app = Celery(broker="synod://", backend=f"file://{tmp_path}", set_as_current=False)
     app.conf.update(broker_transport="synod.celery:Transport", task_default_queue=queue)
     # Applications with equal options would share their connections.
-    app.conf.broker_transport_options = {"test": queue}
+    app.conf.broker_transport_options = {"client_name": queue}
     return app
 
 
@@ -166,6 +166,15 @@ def test_other_exchanges_are_refused_by_their_type(app: Any, queue: str, kind: s
     for route in ({"exchange": f"{queue}-all", "routing_key": "any"}, {"queue": "bound"}):
         with pytest.raises(NotImplementedError, match=kind):
             app.send_task("note", **route)
+
+
+@pytest.mark.parametrize("options", [{"message_ttl": 60}, {"queue_arguments": {"x-dead-letter-exchange": "later"}}])
+def test_a_task_is_not_sent_to_a_queue_that_should_expire_it_or_pass_it_on(app: Any, queue: str, options: Any) -> None:
+    app.conf.task_queues = [Queue(queue, **options)]
+    for _ in range(2):
+        with pytest.raises(ImproperlyConfigured, match=f"of the queue {queue}"):
+            app.send_task("remind")
+    assert length(queue) == 0
 
 
 def test_a_task_without_a_binding_goes_to_the_dead_letter_queue(app: Any, queue: str) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from itertools import takewhile
 from typing import Any
 
-from celery import bootsteps, signals
+from celery import signals
 from celery.worker.components import Pool
 
 from synod.celery._beat import Beat
@@ -83,9 +83,8 @@ class Lifecycle:
 
 
 def _startable(steps: list[Any]) -> list[Any]:
-    """Leaves out Celery's own steps, and those that would consume other messages than tasks."""
-    own = [step for step in steps if not type(step).__module__.startswith("celery.")]
-    return [step for step in own if not isinstance(step, bootsteps.ConsumerStep)]
+    """Leaves out Celery's own steps."""
+    return [step for step in steps if not type(step).__module__.startswith("celery.")]
 
 
 def _start(step: Any, parent: Any) -> None:

@@ -19,11 +19,33 @@ PURGED = "its queue was purged through Celery"
 _SIGKILL = 9
 
 REVOCATIONS_QUEUE = "celery.revoked"
+REVOCATION_LIFETIME = timedelta(hours=3)
+"""As long as Celery's own workers remember a revocation."""
 
 
-@synod.handler("celery.revocation", queue=REVOCATIONS_QUEUE, delay=timedelta(hours=3), on_duplicate="replace")
+@synod.handler(
+    "celery.revocation",
+    queue=REVOCATIONS_QUEUE,
+    delay=REVOCATION_LIFETIME,
+    on_duplicate="replace",
+    priority=1_000,
+    retry={"max_attempts": 12},
+)
 def revocation() -> None:
-    """A task id is revoked while this job waits, which is as long as Celery's own workers remember a revocation."""
+    """A task id is revoked while this job waits. When the job runs, it cancels the tries that are still to come.
+
+    Celery discards a revoked task as soon as it is sent. Here a task is checked only at its turn, which a long
+    countdown puts off until the revocation is gone.
+    """
+    client = synod.default_client()
+    job = client.get(synod.current_context().job_id)
+    client.cancel_many(
+        unique_key=job.spec["unique_key"],
+        labels=TASK_LABELS,
+        states=UNSTARTED,
+        until=job.submitted_at + REVOCATION_LIFETIME,
+        reason="revoked",
+    )
 
 
 def revoke(task_id: str, *, terminate_with: int | None) -> None:

@@ -11,34 +11,22 @@ from celery import Task, bootsteps, signals
 from celery.app.defaults import DEFAULTS
 from celery.exceptions import ImproperlyConfigured
 from celery.utils.imports import symbol_by_name
+from celery.worker.state import REVOKE_EXPIRES
+from kombu.transport.base import to_rabbitmq_queue_arguments
 
+from synod.celery._broker_settings import OBEYED_OPTIONS, check_queue_arguments
 from synod.celery._limits import NO_LIMITS_IN_THREADS
+from synod.celery._revocations import REVOCATION_LIFETIME
 from synod.celery._transport import Transport
 
 NEWEST_TESTED_CELERY = (5, 7)
 
 _NO_CONSUMER = "Celery's consumer doesn't run"
 
-_TRANSPORT_OPTIONS = {
-    "callback",
-    "connect_retries_timeout",
-    "deadletter_queue",
-    "errback",
-    "interval_max",
-    "interval_start",
-    "interval_step",
-    "limit_key",
-    "max_retries",
-    "priority_order",
-}
-
 ADVICE_BY_SETTING = {
     "broker_use_ssl": "set SYNOD_TLS_CA",
-    "broker_vhost": "give each application queues with names of their own",
     "worker_agent": _NO_CONSUMER,
     "worker_autoscaler": "use --processes",
-    "worker_cancel_long_running_tasks_on_connection_loss": "tasks run on while the cluster is unreachable",
-    "worker_consumer": _NO_CONSUMER,
     "worker_enable_remote_control": "access tokens decide who may revoke tasks",
     "worker_pool": "use --processes, and --concurrency for threads",
     "worker_pool_restarts": "use --reload",
@@ -50,12 +38,51 @@ UNSENT_SIGNALS = ("task_rejected", "task_unknown")
 
 def check_settings(app: Any) -> None:
     """Raises ImproperlyConfigured if tasks or their results would go astray."""
-    if not app.conf.broker_transport or not isinstance(app.connection_for_write().transport, Transport):
-        raise ImproperlyConfigured('Set broker_transport to "synod.celery:Transport", and broker_url to "synod://"')
+    for connect in (app.connection_for_write, app.connection_for_read):
+        # Creating the transport checks the connection's settings.
+        if not app.conf.broker_transport or not isinstance(connect().transport, Transport):
+            raise ImproperlyConfigured('Set broker_transport to "synod.celery:Transport", and broker_url to "synod://"')
     if str(app.backend_cls or app.conf.result_backend).partition(":")[0] == "rpc":
         raise ImproperlyConfigured("The result_backend rpc:// needs a message broker: use a database, Redis or none")
     if app.conf.task_protocol != 2:
         raise ImproperlyConfigured("Set task_protocol to 2, which is Celery's default")
+    if app.conf.control_exchange != DEFAULTS["control_exchange"]:
+        raise ImproperlyConfigured(
+            "Synod can't keep applications apart by control_exchange: revoke and inspect reach the whole cluster. "
+            "Remove the setting. If another application must not revoke these tasks, give each a cluster of its own."
+        )
+    if app.conf.worker_consumer != DEFAULTS["worker_consumer"]:
+        raise ImproperlyConfigured(f"Remove worker_consumer, because {_NO_CONSUMER}. A task's Request class does run.")
+    if REVOCATION_LIFETIME.total_seconds() < REVOKE_EXPIRES:
+        raise ImproperlyConfigured(
+            "Remove CELERY_WORKER_REVOKE_EXPIRES: a revocation lasts three hours. "
+            "It cancels a task that has been sent by then, however long that task's countdown is."
+        )
+
+
+def check_application(app: Any) -> None:
+    """Raises ImproperlyConfigured for tasks, queues and bootsteps that would go wrong. Call it after their imports."""
+    for step in map(symbol_by_name, app.steps["consumer"]):
+        if issubclass(step, bootsteps.ConsumerStep):
+            raise ImproperlyConfigured(
+                f"The bootstep {step.name} would get no messages, because Synod carries only tasks: "
+                "remove it, and consume its messages from their broker in a program of their own"
+            )
+    for queue in app.amqp.queues.values():
+        limits = {name: getattr(queue, name) for name in ("max_length", "max_length_bytes", "message_ttl")}
+        check_queue_arguments(queue.name, to_rabbitmq_queue_arguments(queue.queue_arguments or {}, **limits))
+    for task in app.tasks.values():
+        if task.Strategy != Task.Strategy:
+            raise ImproperlyConfigured(
+                f"The task {task.name} would run without its Strategy, because {_NO_CONSUMER}: "
+                "make it an ordinary task, or move it to an application that stays on your old broker"
+            )
+        if task.acks_late and app.conf.worker_cancel_long_running_tasks_on_connection_loss:
+            raise ImproperlyConfigured(
+                "Synod can't obey worker_cancel_long_running_tasks_on_connection_loss: a worker that is cut off goes "
+                f"on with {task.name}, which may start elsewhere too. Remove the setting if that is safe, "
+                "and otherwise the task's acks_late."
+            )
 
 
 def configured_processes(app: Any) -> int | None:
@@ -82,28 +109,20 @@ def differences_from_celery(app: Any, *, has_threads: bool, has_celery_flags: bo
     for name, advice in ADVICE_BY_SETTING.items():
         if conf.get(name) != DEFAULTS.get(name) and not (has_celery_flags and name == "worker_pool"):
             yield f"Celery's setting {name} has no effect: {advice}"
-    for name in sorted(conf.broker_transport_options.keys() - _TRANSPORT_OPTIONS):
+    for name in sorted(conf.broker_transport_options.keys() - OBEYED_OPTIONS):
         yield f"{name} in broker_transport_options has no effect"
     for name in UNSENT_SIGNALS:
         if getattr(signals, name).receivers:
             yield f"Celery's signal {name} is never sent"
-    for step in map(symbol_by_name, app.steps["consumer"]):
-        if issubclass(step, bootsteps.ConsumerStep):
-            yield f"the bootstep {step.name} is never started: Synod carries only tasks"
     for queue in app.amqp.queues.values():
         if queue.exchange and queue.exchange.type == "fanout":
             yield f"the broadcast queue {queue.alias or queue.name} in task_queues gets no tasks"
-        for name in sorted((queue.queue_arguments or {}).keys() - {"x-max-priority", "x-queue-type"}):
-            yield f"the argument {name} of the queue {queue.name} in task_queues has no effect"
     has_max_priority = any("x-max-priority" in (queue.queue_arguments or {}) for queue in app.amqp.queues.values())
     if has_max_priority and "priority_order" not in conf.broker_transport_options:
         yield (
             "priority 0 goes first, as on Redis, despite task_queue_max_priority or x-max-priority: "
             'add "priority_order": "rabbitmq" to broker_transport_options'
         )
-    for task in app.tasks.values():
-        if task.Strategy != Task.Strategy:
-            yield f"the Strategy of {task.name} has no effect: {_NO_CONSUMER}"
     has_limits = any(task.time_limit or task.soft_time_limit for task in app.tasks.values())
     if has_threads and (has_limits or conf.task_time_limit or conf.task_soft_time_limit):
         yield NO_LIMITS_IN_THREADS

@@ -12,9 +12,11 @@ from celery._state import get_current_worker_task
 from celery.exceptions import ImproperlyConfigured
 from kombu import serialization
 from kombu.transport import virtual
+from kombu.transport.base import to_rabbitmq_queue_arguments
 
 import synod
 from synod.celery._batches import batch_groups, batches_by_connection
+from synod.celery._broker_settings import check_connection, check_queue_arguments
 from synod.celery._control import run_command
 from synod.celery._errors import ClusterUnavailable, as_broker_errors
 from synod.celery._event_channel import EventChannel, drop_published_event, is_event_exchange, is_event_queue
@@ -54,6 +56,14 @@ class Channel(EventChannel):
         self._is_publishing = True
         return super().prepare_message(*args, **kwargs)
 
+    def prepare_queue_arguments(self, arguments: dict[str, Any], **options: object) -> Any:
+        return to_rabbitmq_queue_arguments(arguments, **options)
+
+    def queue_declare(self, queue: str = "", passive: bool = False, **options: Any) -> Any:
+        if _holds_tasks(queue):
+            check_queue_arguments(queue, options.get("arguments") or {})
+        return super().queue_declare(queue, passive, **options)
+
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: object) -> None:
         if self.closed:
             raise ClusterUnavailable("the channel is closed: connect again")
@@ -82,7 +92,7 @@ class Channel(EventChannel):
 
     @as_broker_errors(is_repeatable=True)
     def _size(self, queue: str) -> int:
-        if self._is_publishing or queue.endswith(CONTROL_SUFFIX) or is_event_queue(queue):
+        if self._is_publishing or not _holds_tasks(queue):
             return 0
         return synod.default_client().count(queue=queue_name(queue), labels=TASK_LABELS, states=UNSTARTED).total
 
@@ -139,6 +149,10 @@ class Channel(EventChannel):
             _replies[queue].append(self.prepare_message(body, None, content_type, encoding, None, properties))
 
 
+def _holds_tasks(queue: str) -> bool:
+    return not queue.endswith(CONTROL_SUFFIX) and not is_event_queue(queue)
+
+
 def _queue_of_retry(headers: dict[str, Any], route: dict[str, str]) -> str | None:
     """A retry with an unchanged route stays in its queue, because the worker may not know the sender's bindings."""
     task = get_current_worker_task()
@@ -158,8 +172,7 @@ class Transport(virtual.Transport):
 
     def __init__(self, client: Any, **kwargs: Any) -> None:
         super().__init__(client, **kwargs)
-        if client.hostname != "synod://":
-            raise ImproperlyConfigured('Set broker_url to "synod://", and give the cluster\'s address in SYNOD_ADDRESS')
+        check_connection(client)
         order = client.transport_options.get("priority_order", "redis")
         if order not in _PRIORITY_SIGNS:
             raise ImproperlyConfigured(f'The transport option priority_order is "redis" or "rabbitmq", not {order!r}')

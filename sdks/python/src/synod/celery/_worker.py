@@ -23,14 +23,21 @@ from synod.celery._lifecycle import Lifecycle
 from synod.celery._limit_keys import load_key_function
 from synod.celery._logging import complete_logging
 from synod.celery._main_process import MainProcess
-from synod.celery._messages import handler_name, queue_label
+from synod.celery._messages import handler_name, queue_label, queue_name
 from synod.celery._pool_process import PoolProcess, announce_exit
 from synod.celery._revocations import revocation
-from synod.celery._settings import check_settings, configured_processes, differences_from_celery, version_warning
+from synod.celery._settings import (
+    check_application,
+    check_settings,
+    configured_processes,
+    differences_from_celery,
+    version_warning,
+)
 from synod.celery._tries import Tries, needs_of
 from synod.celery._worker_state import WorkerState
 from synod.client import Client
 from synod.handlers import find_handlers
+from synod.models import JobSpec
 from synod.worker.core.child import journal_wire  # noqa: F401 (forked children then share protobuf)
 from synod.worker.core.child.application import Application
 from synod.worker.core.child.link import Link
@@ -40,6 +47,8 @@ from synod.worker.core.node_names import NODE_NAME_LABEL
 
 # A task that sends another task, such as the next one of its chain, waits out an outage of the cluster.
 _CALL_DEADLINE = timedelta(days=1)
+# The queue of a job that names none.
+_DEFAULT_QUEUE = "default"
 
 
 class _TaskHandler(synod.Handler[Any, None]):
@@ -94,6 +103,7 @@ class CeleryApplication(Application):
         if line:
             copy_flags_to_settings(self._worker)
         signals.celeryd_after_setup.send(sender=self._worker.hostname, instance=self._worker, conf=app.conf)
+        check_application(app)
         complete_logging(self._worker, process.output)
         if self._worker.purge:
             self._purge_once()
@@ -146,9 +156,21 @@ class CeleryApplication(Application):
 
     def _handler_for(self, task: Any) -> synod.Handler[Any, None]:
         def run_task(payload: Any, context: synod.Context) -> None:
+            if not (isinstance(payload, dict) and "headers" in payload):
+                self._check_queue(context.spec)
             Tries(self._worker, self._state, task, payload, context).run()
 
         return _TaskHandler(handler_name(task.name), run_task, {"retry_for": ()})
+
+    def _check_queue(self, spec: JobSpec) -> None:
+        """A job that Celery has not sent, such as a schedule's, may reach any application with a task of its name."""
+        queue = spec.get("queue", _DEFAULT_QUEUE)
+        if not spec.get("worker_labels") and queue not in (_DEFAULT_QUEUE, *map(queue_name, self.labels.values())):
+            raise ImproperlyConfigured(
+                f"The task has not run, because this worker doesn't consume the queue {queue} and may belong to "
+                "another application. Give the job the worker label celery.queue/QUEUE=QUEUE, where QUEUE is a queue "
+                "of the workers that should run it."
+            )
 
     def _purge_once(self) -> None:
         """Without a main process, each process of the pool comes here, including those that replace others."""
