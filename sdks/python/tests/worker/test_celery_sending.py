@@ -177,6 +177,12 @@ def test_a_task_is_not_sent_to_a_queue_that_should_expire_it_or_pass_it_on(app: 
     assert length(queue) == 0
 
 
+def test_a_monitor_may_give_its_queue_any_name_and_a_ttl(app: Any) -> None:
+    with app.connection_for_read() as connection:
+        receiver = app.events.Receiver(connection, queue_prefix="monitor", queue_ttl=5)
+        assert receiver.queue(connection.default_channel).queue_declare().message_count == 0
+
+
 def test_a_task_without_a_binding_goes_to_the_dead_letter_queue(app: Any, queue: str) -> None:
     app.conf.broker_transport_options["deadletter_queue"] = f"{queue}-dead"
     app.send_task("note", exchange="unknown", routing_key="any")

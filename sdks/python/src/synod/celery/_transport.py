@@ -60,8 +60,13 @@ class Channel(EventChannel):
         return to_rabbitmq_queue_arguments(arguments, **options)
 
     def queue_declare(self, queue: str = "", passive: bool = False, **options: Any) -> Any:
-        if _holds_tasks(queue):
-            check_queue_arguments(queue, options.get("arguments") or {})
+        """Only a task's queue is checked, because the queues for events and replies have a TTL that does no harm."""
+        if self._is_publishing:
+            try:
+                check_queue_arguments(queue, options.get("arguments") or {})
+            except ImproperlyConfigured:
+                self._is_publishing = False
+                raise
         return super().queue_declare(queue, passive, **options)
 
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: object) -> None:
@@ -92,7 +97,7 @@ class Channel(EventChannel):
 
     @as_broker_errors(is_repeatable=True)
     def _size(self, queue: str) -> int:
-        if self._is_publishing or not _holds_tasks(queue):
+        if self._is_publishing or queue.endswith(CONTROL_SUFFIX) or is_event_queue(queue):
             return 0
         return synod.default_client().count(queue=queue_name(queue), labels=TASK_LABELS, states=UNSTARTED).total
 
@@ -147,10 +152,6 @@ class Channel(EventChannel):
             properties = {"delivery_tag": command["ticket"]}
             queue = "{routing_key}.{exchange}".format_map(command["reply_to"])
             _replies[queue].append(self.prepare_message(body, None, content_type, encoding, None, properties))
-
-
-def _holds_tasks(queue: str) -> bool:
-    return not queue.endswith(CONTROL_SUFFIX) and not is_event_queue(queue)
 
 
 def _queue_of_retry(headers: dict[str, Any], route: dict[str, str]) -> str | None:
