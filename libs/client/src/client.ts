@@ -18,14 +18,20 @@ import {
   writeSimulatePlacementRequest,
 } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
+import { refuseUnset, rejectBadArguments, throwOnBadArguments } from './arguments/check-arguments.js';
+import {
+  CLIENT_CALLS,
+  CLIENT_CALLS_WITHOUT_PROMISE,
+  checkClientOptions,
+  checkSecurityOptions,
+} from './arguments/client-rules.js';
 import { AccessClient } from './admin/access.js';
-import { addressesOr, warnOfSingleAddress } from './connection/addresses.js';
+import { addressesOr, refuseSingleAddress } from './connection/addresses.js';
 import { allJobsOf, stepJobsOf } from './specs/inner-jobs.js';
 import { Bundles } from './submit/bundles.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './connection/calls.js';
 import { Channels, type ClientSecurity } from './connection/channels.js';
 import { checked } from './convert/checks.js';
-import { warnOfJobSettings } from './convert/field-hints.js';
 import { specsToWire, specToWire } from './convert/spec.js';
 import { abortedError, clientError } from './errors.js';
 import { toClientError } from './connection/faults.js';
@@ -91,7 +97,7 @@ import { loadStoredResult, type LoadResultOptions } from './stored-values/stored
 import { downloadValue, uploadPayloads, uploadValue, type ValueOwner } from './stored-values/transfers.js';
 import { Workdays } from './schedules/workdays.js';
 import { warnOfSubmission } from './submit/submission-warnings.js';
-import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
+import { refuseOwnDuplicate } from './submit/own-duplicates.js';
 import { SingleJobs } from './submit/single-jobs.js';
 import { STREAMED_END } from './submit/streamed-end.js';
 import { Submitter, type SubmitterOptions } from './submit/submitter.js';
@@ -159,6 +165,8 @@ export interface SynodClientModules {
   readonly minTryMs?: number | undefined;
   /** The command line's own source of identity tokens. */
   readonly identity?: Identity | undefined;
+  /** Set by the backend of another library, which has further options, and its own rules for duplicates. */
+  readonly isAdapter?: boolean;
 }
 
 export interface SubmitOptions extends CallOptions {
@@ -242,6 +250,11 @@ const SEND_TRY_MS = 5_000;
  * {@link SynodClientError}.
  */
 export class SynodClient {
+  static {
+    rejectBadArguments(this.prototype, CLIENT_CALLS);
+    throwOnBadArguments(this.prototype, CLIENT_CALLS_WITHOUT_PROMISE);
+  }
+
   /** Applies schedules, queues, working days and notifications declaratively, as `synod apply` does. */
   readonly definitions: Definitions;
   /** Manages schedules, which submit jobs at recurring times. */
@@ -268,6 +281,7 @@ export class SynodClient {
   /** Single sign-on: providers, their rules, and sessions. */
   readonly sso: SsoClient;
   private readonly submittedBy: string;
+  private readonly checkAnswer: typeof refuseOwnDuplicate;
   private readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
 
   constructor(options?: SynodClientOptions);
@@ -275,9 +289,12 @@ export class SynodClient {
   constructor(options: SynodClientOptions, modules?: SynodClientModules);
   constructor(
     options: SynodClientOptions = {},
-    { time = systemTime, channels, minTryMs, identity }: SynodClientModules = {},
+    { time = systemTime, channels, minTryMs, identity, isAdapter = false }: SynodClientModules = {},
   ) {
-    warnOfSingleAddress(options);
+    refuseSingleAddress(options);
+    if (!isAdapter) checkClientOptions(options);
+    checkSecurityOptions(options.security ?? undefined);
+    this.checkAnswer = isAdapter ? (submitted) => submitted : refuseOwnDuplicate;
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
     this.submitMiddleware = checkedMiddleware('submitMiddleware', options.submitMiddleware);
     const addresses = channels?.addresses ?? addressesOr(options.addresses);
@@ -312,11 +329,11 @@ export class SynodClient {
    * messages, but each call succeeds or fails on its own.
    */
   submit(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
-    if (this.submitMiddleware === undefined) return warnOfOwnDuplicate(this.sendJob(spec, options));
+    if (this.submitMiddleware === undefined) return this.checkAnswer(this.sendJob(spec, options));
     return submitWithMiddleware(this.submitMiddleware, {
       specs: [spec],
       idempotencyKey: options?.idempotencyKey,
-      send: ([job]) => warnOfOwnDuplicate(this.sendJob(job as JobSpec, options)),
+      send: ([job]) => this.checkAnswer(this.sendJob(job as JobSpec, options)),
       jobIdsOf: ({ jobId }) => [jobId],
     });
   }
@@ -326,7 +343,6 @@ export class SynodClient {
     spec: JobSpec,
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<SubmitResult> {
-    warnOfJobSettings(options);
     const key = keyOf(idempotencyKey, idempotencyKeyLifetimeMs);
     const request = { spec: specToWire(spec), submitter: this.submittedBy, file, ...key };
     if (spec.workflow !== undefined) {
@@ -360,11 +376,11 @@ export class SynodClient {
 
   private submitJobs(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
     if (Array.isArray(specs) && specs.length === 0) return Promise.resolve([]);
-    if (this.submitMiddleware === undefined) return warnOfOwnDuplicate(this.sendJobs(specs, options));
+    if (this.submitMiddleware === undefined) return this.checkAnswer(this.sendJobs(specs, options));
     return submitWithMiddleware(this.submitMiddleware, {
       specs,
       idempotencyKey: options?.idempotencyKey,
-      send: (jobs) => warnOfOwnDuplicate(this.sendJobs(jobs, options)),
+      send: (jobs) => this.checkAnswer(this.sendJobs(jobs, options)),
       jobIdsOf,
     });
   }
@@ -374,7 +390,6 @@ export class SynodClient {
     specs: readonly JobSpec[],
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<readonly SubmitResult[]> {
-    warnOfJobSettings(options);
     const source = { submitter: this.submittedBy, file };
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     const patient = withSubmitTimeout(specs, options);
@@ -771,6 +786,7 @@ export class SynodClient {
     ttlMs = 0,
     options: CallOptions & { readonly certificate?: CertificateGrant } = {},
   ): Promise<Invitation> {
+    refuseUnset(options, { certificate: 'invite a coordinator' });
     // Inviting a host that needs a TLS certificate gets a longer timeout. The coordinator may have to ask every other
     // member to find the one that holds the certificate authority's key.
     const patience = options.certificate === undefined ? {} : { deadlineMs: INVITATION_TRY_MS };
@@ -804,7 +820,9 @@ export class SynodClient {
    * Streams a backup of everything acknowledged before the call, including finished jobs. If `key` is given, the backup
    * is encrypted with it. An interrupted backup is not resumed, so the caller must start again.
    */
-  async *backup(key = ''): AsyncGenerator<Uint8Array, void, undefined> {
+  async *backup(...given: [key?: string]): AsyncGenerator<Uint8Array, void, undefined> {
+    if (given.length > 0) refuseUnset({ key: given[0] }, { key: 'leave the backup unencrypted' });
+    const [key = ''] = given;
     // The backup stream can't fail over to another coordinator. So first call `clusterStatus`, which can. Afterwards
     // the client is connected to a coordinator that responds, and the backup uses that one.
     await this.clusterStatus();
@@ -864,9 +882,10 @@ export class SynodClient {
   async adoptValueStore(
     options: CallOptions = {},
   ): Promise<{ readonly location: string; readonly objects: number; readonly keepForMs: number }> {
-    const { location, objects, keepForMs } = await this.calls.writeWithoutRetry(
+    const { location, objects, keepForMs } = await this.calls.changeOnce(
       ({ values }, once) => callUnary(values, 'adoptValueStore', {}, once),
-      options,
+      // The cluster keeps no answer for a repeat, so a try must not time out before the call does.
+      { ...options, enoughMs: options.deadlineMs ?? this.calls.deadlineMs },
     );
     return { location, objects: Number(objects), keepForMs: Number(keepForMs) };
   }

@@ -92,3 +92,8 @@ export function abortedError(signal: AbortSignal | undefined): SynodClientError 
 export function invalidOption(field: string, description: string): SynodClientError {
   return clientError('invalidArgument', description, { violations: [{ field, description }] });
 }
+
+/** Creates an `invalidArgument` error. `description` follows the field name, as in `must be …` or `is missing`. */
+export function invalid(field: string, description: string): SynodClientError {
+  return clientError('invalidArgument', `${field} ${description}`, { violations: [{ field, description }] });
+}

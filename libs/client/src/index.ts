@@ -282,7 +282,6 @@ export {
 } from './worker/durable/errors.js';
 export type { CallOutcome } from './worker/durable/errors.js';
 export type {
-  AsJson,
   CallResults,
   DurableMethods,
   LoopMethods,
@@ -304,3 +303,4 @@ export type {
 /** @internal */
 export type { AdapterContext } from './worker/handlers/adapter-context.js';
 export type { LimitKeyFunction, LimitKeyJob } from './bullmq-types.js';
+export type { AsJson } from './values/as-json.js';

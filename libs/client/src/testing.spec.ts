@@ -93,11 +93,9 @@ describe('a client for tests', () => {
     await expect(own.get(pending.jobId)).resolves.toMatchObject({ state: 'ready' });
   });
 
-  it('warns of a job setting among the options of a submission, unless it is undefined', async () => {
-    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-    await client.submit({ exec: { command: 'true' } }, { delay: 5, priority: undefined } as never);
-    expect(emitWarning.mock.calls).toEqual([[expect.stringContaining('set delayMs in the job'), 'SynodWarning']]);
-    emitWarning.mockRestore();
+  it('ignores a job setting among the options of a submission if it is undefined', async () => {
+    const submitted = client.submit({ exec: { command: 'true' } }, { priority: undefined } as never);
+    await expect(submitted).resolves.toHaveProperty('jobId');
   });
 
   it('rejects calls that need a cluster', async () => {

@@ -1,8 +1,10 @@
 import { services, type WireJobSpecInput } from '@synod/wire';
+import { rejectBadArguments, throwOnBadArguments } from './arguments/check-arguments.js';
+import { CLIENT_CALLS, CLIENT_CALLS_WITHOUT_PROMISE, SUBMITTER_CALLS } from './arguments/client-rules.js';
 import type { CallOptions } from './connection/calls.js';
 import { SynodClient } from './client.js';
 import type { CancelOptions, RetryOptions, SubmitOptions } from './client.js';
-import { warnOfJobSettings } from './convert/field-hints.js';
+import { BULK_CALLS, SCHEDULE_CALLS, SCHEDULE_ITERATORS } from './arguments/group-rules.js';
 import { specsToWire, specToWire } from './convert/spec.js';
 import { clientError } from './errors.js';
 import type {
@@ -74,6 +76,11 @@ const OPTION_NAMES = {
  * `run` waits for its job and no handler is running, so send before you wait.
  */
 export class TestClient extends SynodClient {
+  static {
+    rejectBadArguments(this.prototype, CLIENT_CALLS);
+    throwOnBadArguments(this.prototype, CLIENT_CALLS_WITHOUT_PROMISE);
+  }
+
   private readonly jobs: TestJobs;
 
   constructor(options: TestClientOptions = {}) {
@@ -90,6 +97,9 @@ export class TestClient extends SynodClient {
     this.bulk.count = async (filter = {}, { groupBy } = {}) => bulk.count(filter, groupBy);
     this.bulk.cancel = async (selection) => bulk.cancel(selection);
     this.bulk.delete = async (selection) => bulk.delete(selection);
+    rejectBadArguments(this.bulk, BULK_CALLS);
+    rejectBadArguments(this.schedules, SCHEDULE_CALLS);
+    throwOnBadArguments(this.schedules, SCHEDULE_ITERATORS);
   }
 
   /** Calls `listener` whenever an attempt ends in that way, as `SynodWorker.on` does. */
@@ -117,7 +127,6 @@ export class TestClient extends SynodClient {
   }
 
   private store(specs: WireJobSpecInput[], options: SubmitOptions = {}, isBatch = false): readonly SubmitResult[] {
-    warnOfJobSettings(options);
     const { SubmitJob, SubmitJobs } = services.JobService.service;
     const key = keyOf(options.idempotencyKey, options.idempotencyKeyLifetimeMs);
     const command = this.jobs.values.sendSpecs(specs, () =>
@@ -156,6 +165,7 @@ export class TestClient extends SynodClient {
       room: () => Promise.resolve(),
       close: () => Promise.resolve(),
     };
+    rejectBadArguments(submitter, SUBMITTER_CALLS);
     return submitter as Submitter;
   }
 

@@ -1,4 +1,5 @@
 import { SynodClient } from './client.js';
+import { TestClient } from './testing.js';
 import { SynodWorker } from './worker/worker.js';
 
 const client = new SynodClient({ addresses: ['127.0.0.1:1'] });
@@ -42,6 +43,15 @@ describe('input from untyped callers', () => {
     ['for', (client) => client.queues.pauseKey('q', 'acme', { for: 1_000 } as never)],
     ['durationMs', (client) => client.queues.pauseKey('q', 'acme', { durationMs: 1_000 } as never)],
     ['options', (client) => client.queues.pauseKey('q', 'acme', 1_000 as never)],
+    ['forMs', (client) => client.queues.pauseKey('q', 'acme', { forMs: undefined } as never)],
+    ['forMs', (client) => client.queues.pause('q', { forMs: null } as never)],
+    ['queue', (client) => client.queues.pause(undefined as never)],
+    ['ttlMs', (client) => client.access.createToken({ role: 'reader', ttlMs: undefined })],
+    ['queues', (client) => client.access.createToken({ role: 'reader', queues: undefined })],
+    ['certificate', (client) => client.inviteMember(0, { certificate: undefined } as never)],
+    ['key', (client) => client.backup(undefined).next()],
+    ['evictAfter', (client) => client.setWorkerScheduling('w', { scheduling: 'draining', evictAfter: 1 } as never)],
+    ['cron', (client) => client.schedules.set('s', { cron: undefined, job: { exec } } as never)],
     ['spec', (client) => client.schedules.set('s', undefined as never)],
     ['corn', (client) => client.schedules.set('s', { corn: '@daily', job: { exec } } as never)],
     ['timeZone', (client) => client.schedules.set('s', { ...every, timeZone: 'UTC' })],
@@ -73,15 +83,39 @@ describe('input from untyped callers', () => {
   ])('gets the hint: %s', async (hint, call) => {
     await expect(call(client)).rejects.toThrow(hint);
   });
+});
 
-  it('gets one warning for a job setting among the options of a submission', async () => {
-    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-    const options = { delay: 5, signal: AbortSignal.abort() };
-    await expect(client.submit({ exec }, options)).rejects.toThrow();
-    await expect(client.submitMany([{ exec }], options)).rejects.toThrow();
-    expect(emitWarning.mock.calls).toEqual([[expect.stringContaining('set delayMs in the job'), 'SynodWarning']]);
-    emitWarning.mockRestore();
+describe.each([
+  ['a client', client],
+  ['a test client', new TestClient()],
+])('%s', (_name, client) => {
+  const job = { handler: { handler: 'mail' } };
+
+  it.each<[string, () => Promise<unknown>]>([
+    ['set delayMs in the job', () => client.submit(job, { delayMs: 5 } as never)],
+    ['set uniqueKey in the job', () => client.submitMany([job], { uniqueKey: 'k' } as never)],
+    ['set delayMs in the job', () => client.run(job, { delay: 5 } as never)],
+    ['argument 2 would be ignored', () => Reflect.apply(client.submitter().submit, undefined, [job, { delayMs: 5 }])],
+    ['dryRun is not an option', () => client.bulk.delete({ jobIds: ['j'] }, { dryRun: true } as never)],
+    ['write timeoutMs', () => client.wait('j', { timeout: 5 } as never)],
+    ['jobId is missing', () => client.cancel(undefined as never)],
+    ['jobId must be a string', () => client.get({ jobId: 'j' } as never)],
+    ['options must be an object', () => client.cancel('j', 'too late' as never)],
+    ['write { signal }', () => client.wait('j', AbortSignal.abort() as never)],
+    ['dryRun must be true or false', () => client.retry('j', { dryRun: 'false' } as never)],
+    ['param is not an option', () => client.schedules.trigger('s', { param: {} } as never)],
+  ])('rejects a setting that it would not obey: %s (%#)', async (message, call) => {
+    await expect(call()).rejects.toThrow(message);
   });
+
+  it('throws for an unknown option of an iterator', () => {
+    expect(() => client.logs('j', { folow: true } as never)).toThrow('folow is not an option');
+  });
+});
+
+it('a client refuses an unknown option, also among those for its security', () => {
+  expect(() => new SynodClient({ deadline: 5 } as never)).toThrow('write deadlineMs');
+  expect(() => new SynodClient({ security: { caFile: 'ca.pem' } } as never)).toThrow('caFile is not an option');
 });
 
 describe('a refusal shows the type of the wrong value', () => {

@@ -367,7 +367,7 @@ export {
 export { filterSecrets, secretNameOf, secretNamesIn } from './model/records/secrets/secret-references.js';
 export type { EncryptedValue, NamedSecret, SetSecret, ValueFacts } from './model/records/secrets/named-secret.js';
 export { MAX_TASK_SECRETS_BYTES } from './model/records/secrets/named-secret.js';
-export { NAMED_SECRETS_LEVEL, WRITE_IDENTITIES_LEVEL } from './model/records/feature-levels.js';
+export { NAMED_SECRETS_LEVEL, RESUMED_BULK_LEVEL, WRITE_IDENTITIES_LEVEL } from './model/records/feature-levels.js';
 export { unavailableSecretText } from './services/secrets/grants.js';
 export { isSecretsPage, secretsOfPage } from './checkpoints/secrets-pages.js';
 export type { SecretsView } from './services/secrets/secrets-view.js';

@@ -203,26 +203,67 @@ def with_session() -> Account:
         (Account, Account(cents=3, note=""), r"payload\.cents .* validator"),
         (Account, with_session(), r"payload\._session .* private"),
         (Any, {"mean": math.nan}, r"payload\['mean'\] is NaN"),
-        (Any, {"size": (1, 2)}, r"payload\['size'\] is sent as tuple, but arrives as list"),
-        (Any, {1: "a"}, "payload has int keys"),
+        (Any, [Account(password=pydantic.SecretStr("hunter2"), note="")], r"payload\[0\]\.password .*asterisks"),
+        (dict[str, list[Animal]], {"pets": [Dog("Rex", "pug")]}, "without breed"),
         (Any, {1: "a", "1": "a"}, r"payload\[1\] is lost"),
         (float, 2**53 + 1, "arrives as float"),
         (bytes, "abcd", "arrives as bytes"),
+    ],
+)
+def test_a_payload_that_would_lose_content_is_refused_with_its_field(
+    annotation: Any, value: object, message: str
+) -> None:
+    with pytest.raises(synod.InvalidPayload, match=message) as caught:
+        taking(annotation).job(value)
+    assert "hunter2" not in str(caught.value)
+
+
+def test_a_tasks_argument_and_a_message_that_would_lose_content_are_refused() -> None:
+    class Login(pydantic.BaseModel):
+        key: pydantic.SecretBytes
+
+    @synod.task
+    def feed(animal: Animal) -> None: ...
+
+    with pytest.raises(synod.InvalidPayload, match="without breed"):
+        feed.job(Dog("Rex", "pug"))
+    with pytest.raises(synod.InvalidArgumentError, match="asterisks"):
+        TestClient().send("j1", "login", {"as": Login(key=pydantic.SecretBytes(b"hunter2"))})
+
+
+def test_a_secret_that_its_model_reveals_on_purpose_is_sent() -> None:
+    class Login(pydantic.BaseModel):
+        password: pydantic.SecretStr
+
+        @pydantic.field_serializer("password", when_used="json")
+        def reveal(self, password: pydantic.SecretStr) -> str:
+            return password.get_secret_value()
+
+    login = Login(password=pydantic.SecretStr("hunter2"))
+    assert arrival(Login, login) == login
+    with pytest.warns(synod.SynodWarning, match="arrives as dict"):
+        assert arrival(Any, login) == {"password": "hunter2"}
+
+
+@pytest.mark.parametrize(
+    ("annotation", "value", "message"),
+    [
+        (Any, {"size": (1, 2)}, r"payload\['size'\] is sent as tuple, but arrives as list"),
+        (Any, {1: "a"}, "payload has int keys"),
         (set[int], [1, 1], "another value"),
     ],
 )
-def test_a_change_is_reported_with_its_field_at_the_senders_line(annotation: Any, value: object, message: str) -> None:
+def test_a_change_without_a_loss_is_reported_at_the_senders_line(annotation: Any, value: object, message: str) -> None:
     with pytest.warns(synod.SynodWarning, match=message) as caught:
         arrival(annotation, value)
     assert [warning.filename for warning in caught] == [__file__]
-    assert "hunter2" not in str(caught[0].message)
 
 
 def test_each_cause_is_reported_once() -> None:
     handler = taking(Any)
     with pytest.warns(synod.SynodWarning) as caught:
         for number in range(5):
-            handler.job({"rows": [None] * number + [math.nan] * 9, "by_id": {f"{number}": (1,)}})
+            handler.job({"rows": [None] * number + [{1}] * 9, "by_id": {f"{number}": (1,)}})
     assert len(caught) == 2
 
 
@@ -253,13 +294,11 @@ def test_a_changed_result_is_reported_at_its_handler_and_fails_nothing() -> None
     assert (caught[0].filename, caught[0].lineno) == (__file__, decide.function.__code__.co_firstlineno)
 
 
-def test_an_integer_that_typescript_would_round_is_reported_for_a_remote_handler() -> None:
+def test_a_large_integer_is_sent_to_a_remote_handler_with_all_its_digits() -> None:
     @synod.remote_handler("remote")
     def remote(payload: dict[str, int | str]) -> None: ...
 
-    remote.job({"id": 2**53 - 1, "text": "1234567890123456789"})
-    with pytest.warns(synod.SynodWarning, match=r"payload\['id'\] .* send it as a str"):
-        assert remote.job({"id": -(2**53) - 1}).spec["handler"]["payload"] == b'{"id":-9007199254740993}'
+    assert remote.job({"id": -(2**53) - 1}).spec["handler"]["payload"] == b'{"id":-9007199254740993}'
 
 
 def test_a_handler_can_read_the_exact_text_of_its_payload() -> None:
@@ -275,9 +314,9 @@ def test_a_handler_can_read_the_exact_text_of_its_payload() -> None:
 def test_items_are_checked_for_losses_and_signals_like_payloads() -> None:
     job = taking(None).job()
     synod.Workflow().step("fine", job, for_each=[Animal("Rex"), (1, 2), PURGE, None])
-    with pytest.warns(synod.SynodWarning, match=r"step 'each': for_each\.note does not arrive"):
+    with pytest.raises(synod.InvalidArgumentError, match=r"for_each\.note does not arrive"):
         synod.Workflow().step("each", job, for_each=[Draft(note="a")])
-    with pytest.raises(synod.SynodWarning, match=r"step 'approve': data\['score'\] is NaN"):
+    with pytest.raises(synod.InvalidArgumentError, match=r"data\['score'\] is NaN"):
         TestClient().signal("j1.approve", {"score": math.nan})
 
 
@@ -365,3 +404,14 @@ def test_annotations_may_name_later_classes_and_imports_for_type_checkers(
     for prefix in prefixes:
         module = import_source(prefix + FORWARD_ANNOTATIONS, tmp_path, monkeypatch)
         assert run_handler(module.first, [module.Order(1)]) == module.Order(2)
+
+
+def test_none_is_refused_where_leaving_an_option_out_is_drastic() -> None:
+    unset: Any = None
+    client = TestClient()
+    with pytest.raises(synod.InvalidArgumentError, match="for_ is None"):
+        client.queues.pause("mail", for_=unset)
+    with pytest.raises(synod.InvalidArgumentError, match="for_ is None"):
+        client.queues.pause_key("mail", "acme", for_=unset)
+    with pytest.raises(synod.InvalidArgumentError, match="cron is None"):
+        client.schedules.set("nightly", cron=unset, job=taking(None).job())

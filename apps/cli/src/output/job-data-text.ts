@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { Job, ProgressMark } from '@synod/client';
+import { writeJson } from '@synod/client/requests';
 import { counted } from '../text/counted.js';
 import { outputsText, storedText } from '../values/value-text.js';
 import { localTime } from './times.js';
@@ -16,7 +17,7 @@ export function dataLines(job: Job, progress: ProgressMark | undefined): [string
   const lines: [string, string][] = [
     ['payload', payloadRef ? storedText(payloadRef, `${download} --payload`) : bytesText(payload)],
     ['progress', progress === undefined ? '' : progressText(progress)],
-    ['reported', bytesText(Buffer.from(progressValue ?? JSON.stringify(progress?.value) ?? ''))],
+    ['reported', bytesText(Buffer.from(progressValue ?? valueText(progress?.value)))],
     ['published', publishedText(job)],
     [
       'result',
@@ -49,4 +50,8 @@ function bytesText(bytes: Uint8Array = new Uint8Array()): string {
   const lines = text.slice(0, MAX_CHARACTERS).split('\n').slice(0, MAX_LINES);
   const isCut = lines.join('\n').length < text.length;
   return lines.join('\n') + (isCut ? `… (${size} in all; see --output json)` : '');
+}
+
+function valueText(value: unknown): string {
+  return value === undefined ? '' : writeJson(value, 'value').text;
 }

@@ -8,7 +8,12 @@ import type { Patience } from '../kernel/memory/room.js';
 import type { FindJob } from '../kernel/state/job-lookup.js';
 
 /** Proposes a command to the replicated log on behalf of the user or process that made the RPC `call`. */
-export type ProposeFor = (command: Command, options: ProposeOptions, call: CallContext) => Promise<CommandReply>;
+export type ProposeFor = (command: Command, options: ProposeForOptions, call: CallContext) => Promise<CommandReply>;
+
+interface ProposeForOptions extends ProposeOptions {
+  /** In a bulk action, the selected job that the command acts on. */
+  readonly selectedJobId?: string | undefined;
+}
 
 /** The dependencies that most RPC handlers need. Each group of handlers picks the fields that it uses. */
 export interface RpcContext {

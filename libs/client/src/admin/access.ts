@@ -10,6 +10,8 @@ import {
   writeListAuditRequest,
   writeSetAccessRequest,
 } from '@synod/wire';
+import { refuseUnset, rejectBadArguments, throwOnBadArguments } from '../arguments/check-arguments.js';
+import { ACCESS_CALLS, ACCESS_ITERATORS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
 import { scheduleSpecOf } from '../convert/schedule.js';
@@ -34,10 +36,16 @@ const PATIENT = { enoughMs: 5_000 };
 
 /** Manages access tokens and the access mode, and reads the audit log. Available as `client.access`. */
 export class AccessClient {
+  static {
+    rejectBadArguments(this.prototype, ACCESS_CALLS);
+    throwOnBadArguments(this.prototype, ACCESS_ITERATORS);
+  }
+
   /** @internal Use `client.access`. */
   constructor(private readonly calls: Calls) {}
 
   async createToken(token: TokenRequest, options: CallOptions = {}): Promise<NewToken> {
+    refuseUnset(token, { queues: 'give the token all queues', ttlMs: 'make the token valid for ever' });
     const request = writeCreateTokenRequest(checked('CreateTokenRequest', token));
     return this.calls.withFailover(({ access }, once) => callUnary(access, 'createToken', request, once), {
       ...PATIENT,

@@ -1,5 +1,7 @@
 import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import { readPlanDefinitionsResponse } from '@synod/wire';
+import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { DEFINITION_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked, within } from '../convert/checks.js';
 import { changeFromWire, definitionToWire } from '../convert/definition.js';
@@ -29,6 +31,10 @@ export interface ApplyOptions extends CallOptions {
  * safe to repeat, and are retried automatically.
  */
 export class Definitions {
+  static {
+    rejectBadArguments(this.prototype, DEFINITION_CALLS);
+  }
+
   /** @internal Use `client.definitions`. */
   constructor(
     private readonly calls: Calls,

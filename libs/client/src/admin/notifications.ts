@@ -1,5 +1,7 @@
 import { callUnary } from '@synod/rpc';
 import { readNotification } from '@synod/wire';
+import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { NOTIFICATION_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
 import type { Incident, NotificationChange, TestedReceiver, UnsentMessage } from '../generated/api-types.js';
@@ -45,6 +47,10 @@ export interface Notification {
 
 /** Manages notifications, which send alerts when something goes wrong. Available as `client.notifications`. */
 export class Notifications {
+  static {
+    rejectBadArguments(this.prototype, NOTIFICATION_CALLS);
+  }
+
   /** @internal Use `client.notifications`. */
   constructor(private readonly calls: Calls) {}
 

@@ -1,17 +1,22 @@
 import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import { readQueue, writeSetQueueKeyRequest, writeSetQueueRequest, type WireQueue } from '@synod/wire';
+import { refuseUnset, rejectBadArguments } from '../arguments/check-arguments.js';
+import { QUEUE_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
-import { checked, invalid, required, unknownField } from '../convert/checks.js';
+import { checked, required } from '../convert/checks.js';
 import { clientError } from '../errors.js';
 import type { KeyLimits, Queue, QueueKey, QueueSettings } from '../generated/api-types.js';
 import { wholeList } from '../connection/whole-list.js';
-import { checkedKey, queueKeyFromWire, refuseKey, type QueueKeys } from './queue-keys.js';
+import { checkedKey, queueKeyFromWire, type QueueKeys } from './queue-keys.js';
 
 const KEYS_PAGE_SIZE = 1_000;
-const PAUSE_OPTIONS = new Set(['forMs', 'reason', 'deadlineMs', 'signal']);
 
 /** Manages queue settings and reports job counts. Available as `client.queues`. Calls are retried automatically. */
 export class QueuesClient {
+  static {
+    rejectBadArguments(this.prototype, QUEUE_CALLS);
+  }
+
   /** @internal Use `client.queues`. */
   constructor(private readonly calls: Calls) {}
 
@@ -45,7 +50,6 @@ export class QueuesClient {
     settings: QueueSettings,
     options: CallOptions & { readonly ifRevision?: number } = {},
   ): Promise<number> {
-    refuseKey(options, 'queues.setKey(queue, key, limits)');
     const request = setQueueRequest(queue, settings, options.ifRevision);
     const { revision } = await this.calls.change(
       ({ queues }, once) =>
@@ -63,14 +67,12 @@ export class QueuesClient {
     queue: string,
     options: CallOptions & { readonly reason?: string; readonly forMs?: number } = {},
   ): Promise<void> {
-    refuseKey(options, 'queues.pauseKey(queue, key)');
     const request = { queue, ...pauseFields(options) };
     await this.calls.write(({ queues }, once) => callUnary(queues, 'pauseQueue', request, once), options);
   }
 
   /** Ends a queue's manual pause and its timed pause. */
   async resume(queue: string, options: CallOptions = {}): Promise<void> {
-    refuseKey(options, 'queues.resumeKey(queue, key)');
     await this.calls.write(({ queues }, once) => callUnary(queues, 'resumeQueue', { queue }, once), options);
   }
 
@@ -79,7 +81,6 @@ export class QueuesClient {
    * @throws SynodClientError `failedPrecondition` while one of its limit keys has its own limits or is paused
    */
   async reset(queue: string, options: CallOptions = {}): Promise<void> {
-    refuseKey(options, 'queues.resetKey(queue, key)');
     await this.calls.write(({ queues }, once) => callUnary(queues, 'resetQueue', { queue }, once), options);
   }
 
@@ -136,7 +137,7 @@ export class QueuesClient {
       queue,
       limitKey: checkedKey(key),
       limits: checked('KeyLimits', required(limits, 'limits')),
-      ...checked('SetQueueKeyRequest', { ifRevision: required(options, 'options').ifRevision }),
+      ...checked('SetQueueKeyRequest', { ifRevision: options.ifRevision }),
     });
     const { revision } = await this.calls.change(
       ({ queues }, once) => callUnary(queues, 'setQueueKey', request, once),
@@ -154,9 +155,6 @@ export class QueuesClient {
     key: string,
     options: CallOptions & { readonly reason?: string; readonly forMs?: number } = {},
   ): Promise<void> {
-    // A misspelt `forMs` would pause the key for ever, so an unknown option is an error.
-    const unknownName = Object.keys(required(options, 'options')).find((name) => !PAUSE_OPTIONS.has(name));
-    if (unknownName !== undefined) throw invalid(unknownName, 'is not an option: use forMs or reason');
     const request = { queue, limitKey: checkedKey(key), ...pauseFields(options) };
     await this.calls.write(({ queues }, once) => callUnary(queues, 'pauseQueueKey', request, once), options);
   }
@@ -196,7 +194,6 @@ export class QueuesClient {
     readonly duplicates?: number;
     readonly moreInHistory?: boolean;
   }> {
-    refuseKey(options, 'bulk.retry({ filter: { queue, limitKey } })');
     const { limit = 0 } = options;
     const { redriven, more, filesExpired, duplicates, needOwnRetry, progressLost, valuesExpired, moreInHistory } =
       await this.calls.change(({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once), options);
@@ -214,7 +211,7 @@ export class QueuesClient {
 }
 
 function pauseFields(options: { readonly reason?: string; readonly forMs?: number }) {
-  if ('for' in options) throw unknownField('PauseQueueRequest', 'for');
+  refuseUnset(options, { forMs: 'pause without an end' });
   const { reason = '', forMs } = options;
   checked('PauseQueueRequest', { forMs });
   return { reason, ...(forMs !== undefined && { forMs }) };

@@ -1,4 +1,6 @@
 import { callUnary } from '@synod/rpc';
+import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { SECRET_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked, invalid, required } from '../convert/checks.js';
 import type { Secret, SecretChange, SecretDeletion, SecretsRekeying } from '../generated/api-types.js';
@@ -17,6 +19,10 @@ export interface SecretUpdate {
  * `client.secrets`.
  */
 export class Secrets {
+  static {
+    rejectBadArguments(this.prototype, SECRET_CALLS);
+  }
+
   /** @internal Use `client.secrets`. */
   constructor(private readonly calls: Calls) {}
 

@@ -53,13 +53,6 @@ export async function setWorkerScheduling(
   change: WorkerSchedulingChange,
   options: CallOptions,
 ): Promise<void> {
-  const request = writeSetWorkerSchedulingRequest(
-    checked('SetWorkerSchedulingRequest', {
-      workerId,
-      scheduling: change.scheduling,
-      reason: change.scheduling === 'active' ? '' : change.reason,
-      evictAfterMs: change.scheduling === 'draining' ? change.evictAfterMs : undefined,
-    }),
-  );
+  const request = writeSetWorkerSchedulingRequest(checked('SetWorkerSchedulingRequest', { ...change, workerId }));
   await calls.write(({ workers }, once) => callUnary(workers, 'setWorkerScheduling', request, once), options);
 }

@@ -18,7 +18,7 @@ export class Connection {
   constructor(readonly options: ConnectionOptions) {}
 
   acquire(): SynodClient {
-    this.client ??= new SynodClient(this.options);
+    this.client ??= new SynodClient(this.options, { isAdapter: true });
     this.users += 1;
     return this.client;
   }

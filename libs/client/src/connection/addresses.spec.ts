@@ -1,14 +1,10 @@
 import { addressesOr } from './addresses.js';
 import { SynodClient } from '../client.js';
-import { collectWarnings } from '../values/warnings.spec-support.js';
 
 describe('addresses', () => {
-  const warnings = collectWarnings();
-
-  it('a client that is given `address` in place of `addresses` warns that it ignores the option', () => {
+  it('a client refuses the option `address`, and names `addresses`', () => {
     const options: object = { address: 'a:1' };
-    new SynodClient(options).close();
-    expect(warnings).toEqual([expect.stringMatching(/^SYNOD_OPTION_IGNORED: .*addresses/)]);
+    expect(() => new SynodClient(options)).toThrow('write addresses');
   });
 
   it.each([

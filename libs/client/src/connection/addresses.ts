@@ -1,5 +1,5 @@
 import { findLocalCluster } from '@synod/rpc';
-import { warnOnce } from '../warnings.js';
+import { invalid } from '../errors.js';
 
 /** The coordinator addresses that `npm start` and `synod dev` use. */
 const DEFAULT_ADDRESSES = ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'] as const;
@@ -25,8 +25,7 @@ function withoutUnusedDefaults(addresses: readonly string[]): readonly string[] 
   return used.length > 0 ? used : addresses;
 }
 
-/** Warns of the option `address`, with which a program would silently connect to the default cluster. */
-export function warnOfSingleAddress(options: object): void {
-  if (!('address' in options) || 'addresses' in options) return;
-  warnOnce('SYNOD_OPTION_IGNORED', 'address', "the option `address` is ignored: write `addresses: ['host:port']`");
+/** Refuses the option `address`, with which a program would connect to the default cluster. */
+export function refuseSingleAddress(options: object): void {
+  if ('address' in options) throw invalid('address', "is not an option: write addresses: ['host:port']");
 }

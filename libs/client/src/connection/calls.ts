@@ -9,7 +9,7 @@ import { isRetryable, isTimeout, isUnreachable, mayHaveTakenEffect, toClientErro
 import { LargeCalls } from './large-calls.js';
 import { diagnose } from './no-answer.js';
 import { NO_STAMP, Stamps } from './stamps.js';
-import { unknownOutcomeError, Write } from './write.js';
+import { Write } from './write.js';
 
 /**
  * The timeout of a call's first try. It is short, so that the client quickly moves on from a coordinator that hangs.
@@ -208,26 +208,8 @@ export class Calls {
    * after a try that certainly had no effect.
    * @throws SynodClientError
    */
-  changeOnce<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+  changeOnce<Answer>(once: Once<Answer>, options: TryOptions): Promise<Answer> {
     return this.write(once, { ...this.withPatience(options), isRepeatable: false });
-  }
-
-  /**
-   * Like `withoutRetry`, for a write of many commands, which may fail when it is half done.
-   * @throws SynodClientError
-   */
-  async writeWithoutRetry<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
-    let isSent = false;
-    try {
-      return await this.withoutRetry((coordinator, onceOptions) => {
-        isSent = true;
-        return once(coordinator, onceOptions);
-      }, options);
-    } catch (error) {
-      const fault = toClientError(error);
-      const isInDoubt = isSent && ['unavailable', 'deadlineExceeded', 'cancelled'].includes(fault.code);
-      throw isInDoubt && fault.facts.reason !== 'RECALL_UNANSWERED' ? unknownOutcomeError(fault) : fault;
-    }
   }
 
   /**

@@ -1,15 +1,12 @@
 import { messageShape, TOKEN_FIELDS, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
-import { clientError, SynodClientError } from '../errors.js';
+import { invalid, SynodClientError } from '../errors.js';
 import { isObject, isPlainObject, isUnset, type Fields } from '../values/plain.js';
 import { isWellFormed, refusedValue } from '../values/text-of.js';
 import { fieldHint } from './field-hints.js';
 import { givenBytes, givenEntries, givenText } from './loose-fields.js';
 
-/** Creates an `invalidArgument` error. `description` follows the field name, as in `must be …` or `is missing`. */
-export function invalid(field: string, description: string): SynodClientError {
-  return clientError('invalidArgument', `${field} ${description}`, { violations: [{ field, description }] });
-}
+export { invalid };
 
 /** Creates the error for a field that the proto message doesn't have, with a hint at what to write instead. */
 export function unknownField(message: string, name: string, path = ''): SynodClientError {
@@ -125,7 +122,7 @@ function checkOfMap(message: string, { type }: FieldShape): Check {
   const check = type === 'string' ? checkText : anything;
   const dropsUnset = MESSAGES_WITH_OPTIONAL_ENTRIES.has(message);
   return (map, path, name) => {
-    if (!isObject(map)) return map;
+    if (map === null) return map;
     const entries = givenEntries(map, path + name).filter(([, value]) => !(dropsUnset && isUnset(value)));
     return Object.fromEntries(entries.map(([key, value]) => [key, check(value, `${path}${name}.`, key)]));
   };
@@ -136,9 +133,16 @@ const anything: Check = (value) => value;
 
 /** Refuses half of a surrogate pair, which encoding would replace with another character. */
 function checkText(value: unknown, path: string, name: string): unknown {
-  if (typeof value !== 'string') return givenText(value, path, name);
+  if (typeof value !== 'string') return givenText(value, path + name);
   if (isWellFormed(value)) return value;
   throw invalid(`${path}${name}`, 'is not valid Unicode: remove the half of a surrogate pair, or use base64');
+}
+
+function checkOfType(type: 'boolean' | 'number', form: string): Check {
+  return (value, path, name) => {
+    if (value === null || (typeof value === type && !Number.isNaN(value))) return value;
+    throw invalid(`${path}${name}`, `must be ${form}, not ${refusedValue(value)}`);
+  };
 }
 
 function checkOfItem({ kind, type }: FieldShape): Check {
@@ -146,6 +150,8 @@ function checkOfItem({ kind, type }: FieldShape): Check {
     return (value, path, name) => checked(type, required(value as object, `${path}${name}`), `${path}${name}.`);
   if (type === 'string') return checkText;
   if (type === 'bytes') return givenBytes;
+  if (type === 'bool') return checkOfType('boolean', 'true or false');
+  if (type === 'double' || type === 'float') return checkOfType('number', 'a number');
   if (kind === 'enum') {
     const words = ENUM_NAMES[type as keyof typeof ENUM_NAMES];
     const form = `is one of ${Object.keys(words).join(', ')}`;

@@ -27,22 +27,8 @@ function hasField(message: string, name: string): boolean {
   return messageShape(message).fields.some((field) => field.name === name);
 }
 
-/** The names that this process has warned about. Only names of job settings are added, so the set is bounded. */
-const warned = new Set<string>();
-
-/**
- * Emits a process warning, once per name, if the options of a submission contain a setting that belongs in the job.
- * Such a setting has no effect, but refusing it would break programs that run today.
- */
-export function warnOfJobSettings(options: object): void {
-  for (const [name, value] of Object.entries(options)) {
-    if (value === undefined) continue;
-    const field = [name, `${name}Ms`].find((candidate) => hasField('JobSpec', candidate));
-    if (field === undefined || warned.has(name)) continue;
-    warned.add(name);
-    process.emitWarning(
-      `${name} has no effect in the options of a submission: set ${field} in the job`,
-      'SynodWarning',
-    );
-  }
+/** Returns the advice for a setting that belongs in the job, but is among the options of its submission. */
+export function submitOptionHint(name: string): string | undefined {
+  const field = [name, `${name}Ms`].find((candidate) => hasField('JobSpec', candidate));
+  return field && `set ${field} in the job, as in handler.job(payload, { ${field} })`;
 }

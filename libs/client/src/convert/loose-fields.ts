@@ -1,45 +1,33 @@
 // The protobuf library converts whatever it gets for a text, bytes or map field: an object becomes `[object Object]`,
-// and a Map becomes empty. Refusing such values would break programs that run today, so these functions warn of them.
-// They also copy the values, because a request may be encoded later, or again for a retry.
+// and a Map becomes empty. These functions refuse such values. They also copy the values, because a request may be
+// encoded later, or again for a retry.
 import { types } from 'node:util';
-import { valueChanged, warnOfField, type Problem } from '../values/field-warnings.js';
-import { isObject, isUnset } from '../values/plain.js';
-import { unlessThrown } from '../values/text-of.js';
+import { invalid } from '../errors.js';
+import { isObject } from '../values/plain.js';
+import { refusedValue, unlessThrown } from '../values/text-of.js';
 
-const BASE64 = /^[\w+/-]*={0,2}$/;
-
-const UNSET_TEXT = valueChanged('is undefined or null, and is sent as that word: give a string, or leave it out');
-const NOT_TEXT = valueChanged('is an object, and is sent as "[object …]": give a string');
-const NOT_BYTES = valueChanged(
-  'takes bytes, and other values arrive changed: give Buffer.from(text), or use `json` for the payload of a handler',
-);
-const NOT_A_RECORD = valueChanged(
-  'takes a plain object, and the entries of a Map or a similar collection are not sent: give Object.fromEntries(map)',
-);
-
-export function givenText(value: unknown, path: string, name: string): unknown {
-  if (isUnset(value)) warn(path + name, UNSET_TEXT);
-  if (!isObject(value)) return value;
-  // An object with a text of its own, such as a URL, is sent as that text.
-  const text = unlessThrown(() => String(value as unknown));
-  if (text?.startsWith('[object ')) warn(path + name, NOT_TEXT);
-  return text ?? value;
+/**
+ * Converts a value that is not a string to the text that it stands for, as for a number or a URL.
+ * @throws SynodClientError `invalidArgument`
+ */
+export function givenText(value: unknown, field: string): string {
+  if (typeof value === 'boolean' || typeof value === 'bigint') return String(value);
+  if (typeof value === 'number' && Math.abs(value) <= Number.MAX_SAFE_INTEGER) return String(value);
+  const text = isObject(value) && !Array.isArray(value) ? unlessThrown(() => String(value as unknown)) : undefined;
+  if (text !== undefined && !text.startsWith('[object ')) return text;
+  // The content of an object may be secret.
+  const given = isObject(value) ? 'an object or a list' : refusedValue(value);
+  throw invalid(field, `must be a string, not ${given}`);
 }
 
-export function givenBytes(value: unknown, path: string, name: string): unknown {
+/** @throws SynodClientError `invalidArgument` */
+export function givenBytes(value: unknown, path: string, name: string): Uint8Array {
   if (types.isUint8Array(value)) return Buffer.from(value);
-  // A string stands for bytes in base64, as in the HTTP API.
-  const isBase64 = typeof value === 'string' && value.length % 4 === 0 && BASE64.test(value);
-  if (!isBase64) warn(path + name, NOT_BYTES);
-  return value;
+  throw invalid(path + name, 'takes bytes: give Buffer.from(text), or use `json` for the payload of a handler');
 }
 
-/** Returns the entries of a map field. */
-export function givenEntries(map: object, field: string): [string, unknown][] {
-  if (Symbol.iterator in map && !Array.isArray(map)) warn(field, NOT_A_RECORD);
-  return Object.entries(map);
-}
-
-function warn(field: string, problem: Problem): void {
-  warnOfField({ name: field.replaceAll(/\[\d+\]/g, '[]'), owner: 'the request' }, [], problem);
+/** Returns the entries of a map field. @throws SynodClientError `invalidArgument` */
+export function givenEntries(map: unknown, field: string): [string, unknown][] {
+  if (isObject(map) && !(Symbol.iterator in map)) return Object.entries(map);
+  throw invalid(field, 'must be a plain object: for a Map or a list of pairs, give Object.fromEntries(entries)');
 }

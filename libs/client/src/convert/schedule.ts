@@ -15,11 +15,15 @@ import type {
   ScheduleSpec,
   ScheduleTiming,
 } from '../schedules/schedule-types.js';
+import { refuseUnset } from '../arguments/check-arguments.js';
 import { isObject, withoutUnset } from '../values/plain.js';
 import { checked, invalid, required, within } from './checks.js';
 import { givenParameters } from './parameters.js';
 import { givenSpec, withTask } from './spec.js';
 import { withoutTrace } from './trace-labels.js';
+
+const NEVER_FIRES = 'make a schedule that never fires by itself';
+const UNSET_TIMING = { cron: NEVER_FIRES, everyMs: NEVER_FIRES, timing: NEVER_FIRES };
 
 /** Converts a schedule to its protobuf form. @throws SynodClientError `invalidArgument` */
 export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): WireScheduleSpecInput {
@@ -46,6 +50,7 @@ function withNestedTiming(given: ScheduleDefinition | ScheduleSpec): ScheduleSpe
     everyMs,
     offsetMs,
   }).filter(([, value]) => value !== undefined);
+  if (isOnRequest && spec.timing === undefined) refuseUnset(given, UNSET_TIMING);
   if (timingFields.length === 0) return { ...spec, timing, ...(timeZone === undefined ? {} : { timeZone }) };
   if (spec.timing !== undefined)
     throw invalid(timingFields[0]?.[0] ?? '', "can't be combined with `timing`: give only one of them");

@@ -24,7 +24,7 @@ describe('the payload of a handler', () => {
     ['both', { handler: { handler: 'h', json: 1, payload: Buffer.from('1') } }],
     ['a circle', { handler: { handler: 'h', json: circular } }],
     ['a function', { handler: { handler: 'h', json: () => 1 } }],
-    ['a bigint', { handler: { handler: 'h', json: { n: 1n } } }],
+    ['a function', { handler: { handler: 'h', json: Math.round } }],
   ])('%s is refused', (_what, spec) => {
     expect(() => specToWire(spec)).toThrow(
       expect.objectContaining({

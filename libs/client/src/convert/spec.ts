@@ -3,8 +3,7 @@ import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobS
 import type { Job, StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
 import { HAS_DEFAULT_DUPLICATE_POLICY } from '../submit/job-options.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
-import { placeInHandler } from '../values/field-warnings.js';
-import { jsonText } from '../values/write-json.js';
+import { inputText } from '../values/write-json.js';
 import { checked, invalid, required, within } from './checks.js';
 import { givenParameters, givenValues } from './parameters.js';
 
@@ -99,7 +98,7 @@ export type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 function withPayload(task: HandlerTaskSpec): GivenHandlerTask {
   if (task.json === undefined) return task;
   if (task.payload !== undefined) throw invalid('handler.json', 'excludes `payload`: give one of them');
-  const text = jsonText(task.json, placeInHandler('payload', task.handler, task.secretPayload), 'handler.json');
+  const text = inputText(task.json, 'handler.json', task.secretPayload);
   return Object.assign({}, task, { json: undefined, payload: Buffer.from(text) });
 }
 

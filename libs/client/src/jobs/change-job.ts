@@ -1,10 +1,10 @@
 import { callUnary } from '@synod/rpc';
 import { PAYLOAD_MAX_BYTES } from '@synod/wire';
 import type { CallOptions, Calls } from '../connection/calls.js';
-import { checked, invalid, unknownField } from '../convert/checks.js';
+import { checked, invalid } from '../convert/checks.js';
 import { detachLargePayloads, refOf } from '../stored-values/large-payloads.js';
 import { uploadPayloads } from '../stored-values/transfers.js';
-import { jsonText } from '../values/write-json.js';
+import { inputText } from '../values/write-json.js';
 import { getJob } from './jobs.js';
 
 export interface JobChange {
@@ -34,9 +34,6 @@ export interface JobChange {
   readonly ifRevision?: number;
 }
 
-/** The job's payload may be secret, so no warning quotes the new one. */
-const NEW_PAYLOAD = { name: 'payload', owner: 'a changed job', isSecret: true };
-
 export async function changeJob(calls: Calls, jobId: string, change: CallOptions & JobChange): Promise<void> {
   const {
     ifRevision = 0,
@@ -52,8 +49,7 @@ export async function changeJob(calls: Calls, jobId: string, change: CallOptions
     keptOutput,
     ...options
   } = change;
-  if ('delay' in options) throw unknownField('ChangeJobRequest', 'delay');
-  checked('ChangeJobRequest', { delayMs, fresh, releaseKey, clearOutput, keptOutput });
+  checked('ChangeJobRequest', { priority, delayMs, ifRevision, keptOutput });
   if (fencingToken !== undefined && !/^\d{1,20}$/.test(fencingToken))
     throw invalid('fencingToken', 'is not a fencing token: give context.fencingToken');
   const bytes = payloadBytes(payload, json);
@@ -76,7 +72,8 @@ export async function changeJob(calls: Calls, jobId: string, change: CallOptions
 }
 
 function payloadBytes(payload: Uint8Array | undefined, json: unknown): Uint8Array | undefined {
-  if (payload === undefined) return json === undefined ? undefined : Buffer.from(jsonText(json, NEW_PAYLOAD, 'json'));
+  // The job's payload may be secret, so no error quotes the new one.
+  if (payload === undefined) return json === undefined ? undefined : Buffer.from(inputText(json, 'json', true));
   if (json !== undefined) throw invalid('json', 'excludes `payload`: give one of them');
   if (!ArrayBuffer.isView(payload)) throw invalid('payload', 'takes bytes: give any other value as `json`');
   // The request is sent later, and the caller may reuse its buffer.

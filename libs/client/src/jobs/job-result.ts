@@ -2,9 +2,10 @@ import { isUtf8 } from 'node:buffer';
 import { clientError, SynodClientError } from '../errors.js';
 import type { Attempt, Job } from '../generated/api-types.js';
 import { resultBytesOf } from '../stored-values/stored-results.js';
-import { valueChanged, warnOfField, type FieldPath, type Place } from '../values/field-warnings.js';
-import { roundedNumbersIn, warnOfRoundedNumbers } from '../values/rounded-numbers.js';
+import { valueChanged, warnOfField, type Place } from '../values/field-warnings.js';
+import { parseJson } from '../values/read-json.js';
 
+const RESULT: Place = { name: 'result', owner: 'a job' };
 const EXACT_RESULT = "the bytes in `result` of the job's last attempt";
 const NOT_TEXT = valueChanged(`is binary, and is changed when it is read as text: read ${EXACT_RESULT}`);
 
@@ -65,8 +66,8 @@ function causeOf(last: Attempt): Cause {
 export function resultOf<Result = unknown>(job: Job): Result {
   if (job.state !== 'succeeded') throw new JobFailedError(job);
   const waitResult = job.awaitedRun?.result;
-  if (waitResult !== undefined) return resultValue(job, waitResult, 'job.awaitedRun.result') as Result;
-  if (job.signal !== undefined) return resultValue(job, job.signal.data, 'job.signal.data') as Result;
+  if (waitResult !== undefined) return parseResult(waitResult, RESULT) as Result;
+  if (job.signal !== undefined) return parseResult(job.signal.data, RESULT) as Result;
   if (job.attemptsNotKept) {
     const message = `job ${job.jobId} has succeeded, but its result was deleted or is no longer kept`;
     throw clientError('notFound', message, { reason: 'JOB_UNKNOWN' });
@@ -75,7 +76,7 @@ export function resultOf<Result = unknown>(job: Job): Result {
   const bytes = Buffer.from(resultBytesOf(job) ?? []);
   // A command's output may have been cut inside a character, so only a handler's result counts as binary.
   if (!isUtf8(bytes) && job.spec.handler) warnOfField(placeOfResult(job), [], NOT_TEXT);
-  return resultValue(job, bytes.toString(), EXACT_RESULT) as Result;
+  return parseResult(bytes.toString(), RESULT) as Result;
 }
 
 /** The error for a read of a result that differs from what `owner`, a job or a step, has produced. */
@@ -85,25 +86,16 @@ export function maskedResultError(owner: string): SynodClientError {
   return clientError('failedPrecondition', message, { reason: 'RESULT_MASKED' });
 }
 
-function resultValue(job: Job, text: string, exactText: string): unknown {
-  const { value, rounded } = parseResult(text);
-  if (rounded.length > 0) warnOfRoundedNumbers(placeOfResult(job), rounded, exactText);
-  return value;
-}
-
 function placeOfResult({ spec }: Job): Place {
   return { name: 'result', owner: spec.handler ? `the handler ${spec.handler.handler}` : 'a job' };
 }
 
-/**
- * Parses a result as JSON. `value` is the text itself if it is not JSON, and undefined if it is empty. `rounded` lists
- * the numbers that lost digits.
- */
-export function parseResult(text: string): { readonly value: unknown; readonly rounded: readonly FieldPath[] } {
-  if (text === '') return { value: undefined, rounded: [] };
+/** Parses a result as JSON. Returns the text itself if it is not JSON, and undefined if it is empty. */
+export function parseResult(text: string, place?: Place): unknown {
+  if (text === '') return undefined;
   try {
-    return { value: JSON.parse(text), rounded: roundedNumbersIn(text) };
+    return parseJson(text, place);
   } catch {
-    return { value: text, rounded: [] };
+    return text;
   }
 }

@@ -1,7 +1,9 @@
 import { callUnary } from '@synod/rpc';
 import { readCountJobsResponse, readGetStatsResponse, writeCountJobsRequest, writeJobFilter } from '@synod/wire';
 import type { GivenJobFilter, WireBulkResult } from '@synod/wire';
-import type { CallOptions, Calls } from '../connection/calls.js';
+import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { BULK_CALLS } from '../arguments/group-rules.js';
+import type { CallOptions, Calls, Once } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
 import { checkedSelection } from '../convert/selection.js';
 import type { BulkResult, JobCounts, JobFilter, JobGrouping, JobStats, StatsQuery } from '../generated/api-types.js';
@@ -30,10 +32,14 @@ export interface JobSelection {
 const NOTHING: BulkResult = { jobIds: [], skipped: [], more: false };
 
 /**
- * Counts and changes many jobs at once. Available as `client.bulk`. An action changes each job independently and is
- * never retried automatically, so some jobs may have been changed even if the call fails.
+ * Counts and changes many jobs at once. Available as `client.bulk`. An action changes each job independently, so
+ * some jobs may have been changed even if the call fails. If a coordinator fails halfway, the call goes on at another.
  */
 export class JobSets {
+  static {
+    rejectBadArguments(this.prototype, BULK_CALLS);
+  }
+
   /** @internal Use `client.bulk`. */
   constructor(private readonly calls: Calls) {}
 
@@ -95,9 +101,13 @@ export class JobSets {
     // missing one, and the server would select every job that matches the filter.
     if (rest.jobIds?.length === 0) return NOTHING;
     const request = { ...rest, filter: writeJobFilter(filter as GivenJobFilter) };
-    const answer: { readonly result: WireBulkResult | null } = await this.calls[
-      rest.dryRun ? 'withoutRetry' : 'writeWithoutRetry'
-    ](({ jobs }, once) => callUnary(jobs, method, request, once), options);
+    const send: Once<{ readonly result: WireBulkResult | null }> = ({ jobs }, once) =>
+      callUnary(jobs, method, request, once);
+    // A search can be slow, and a new try would start it from the beginning.
+    const patiently = { ...options, enoughMs: Math.floor((options.deadlineMs ?? this.calls.deadlineMs) / 2) };
+    const answer = await (rest.dryRun
+      ? this.calls.withFailover(send, patiently)
+      : this.calls.changeOnce(send, patiently));
     if (answer.result === null) return NOTHING;
     const { jobIds, skipped, more, nextCursor } = answer.result;
     return { jobIds, skipped, more, ...(nextCursor !== undefined && { nextCursor }) };

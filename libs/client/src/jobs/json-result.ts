@@ -1,4 +1,4 @@
-import { roundedNumbersIn, warnOfRoundedNumbers } from '../values/rounded-numbers.js';
+import { parseJson } from '../values/read-json.js';
 
 /**
  * Parses an attempt's `result` as JSON, which is how a worker encodes return values other than strings and bytes.
@@ -6,10 +6,7 @@ import { roundedNumbersIn, warnOfRoundedNumbers } from '../values/rounded-number
  */
 export function readJsonResult<Value = unknown>(result: Uint8Array): Value | undefined {
   try {
-    const text = Buffer.from(result).toString('utf8');
-    const value = JSON.parse(text) as Value;
-    warnOfRoundedNumbers({ name: 'result', owner: 'an attempt' }, roundedNumbersIn(text), 'the bytes as text');
-    return value;
+    return parseJson(Buffer.from(result).toString('utf8'), { name: 'result', owner: 'an attempt' }) as Value;
   } catch {
     return undefined;
   }

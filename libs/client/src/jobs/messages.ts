@@ -5,7 +5,7 @@ import { specToWire } from '../convert/spec.js';
 import { keyOf } from '../submit/own-keys.js';
 import type { JobSpec } from '../types.js';
 import { isObject } from '../values/plain.js';
-import { jsonText } from '../values/write-json.js';
+import { inputText } from '../values/write-json.js';
 
 export interface SendOptions extends CallOptions {
   /**
@@ -41,22 +41,10 @@ export function isTopic(topic: unknown): boolean {
  * @throws SynodClientError `invalidArgument`
  */
 export function outgoingMessage(topic: string, data: unknown, options: SendOptions): OutgoingMessage {
-  const {
-    idempotencyKey,
-    idempotencyKeyLifetimeMs,
-    dataText,
-    deadlineMs: _deadlineMs,
-    signal: _signal,
-    ...unknown
-  } = options;
-  // With a misspelt key, a repeated call would add a second message.
-  const [unknownName] = Object.keys(unknown);
-  if (unknownName !== undefined) {
-    throw invalid(unknownName, 'is not an option: use idempotencyKey, idempotencyKeyLifetimeMs or dataText');
-  }
+  const { idempotencyKey, idempotencyKeyLifetimeMs, dataText } = options;
   if (!isTopic(topic)) throw invalid('topic', `must have 1 to ${TOPIC_MAX_CHARACTERS} printable characters`);
   if (data !== undefined && dataText !== undefined) throw invalid('data', 'excludes `dataText`: give one of them');
-  const text = data === undefined ? (dataText ?? '') : jsonText(data, { name: 'data', owner: 'a message' });
+  const text = data === undefined ? (dataText ?? '') : inputText(data, 'data');
   const message = { topic, data: text, ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs) };
   checked('SendMessageRequest', message);
   return message;

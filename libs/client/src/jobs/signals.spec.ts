@@ -18,7 +18,7 @@ it.each<[string, object]>([
   ['a misspelt reject', { rejected: true }],
   ['a reject that is no boolean', { reject: 'no' }],
   ['data given twice', { data: 1, dataText: '1' }],
-  ['data that is no JSON', { data: 1n }],
+  ['data that is no JSON', { data: NaN }],
 ])('a signal with %s is refused before it is sent', async (_, options) => {
   await expect(client.signal('j1.approve', options as SignalOptions)).rejects.toMatchObject({
     code: 'invalidArgument',

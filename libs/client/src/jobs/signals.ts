@@ -4,7 +4,7 @@ import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked, invalid } from '../convert/checks.js';
 import type { SignalResult } from '../generated/api-types.js';
 import { generateKey } from '../submit/own-keys.js';
-import { jsonText } from '../values/write-json.js';
+import { inputText } from '../values/write-json.js';
 
 /** What a signal says. Without any of these options, it approves. */
 export interface SignalOptions extends CallOptions {
@@ -52,21 +52,16 @@ export async function signalJob(
 export function signalRequest(
   jobId: string,
   sender: string,
-  { data, dataText, reject = false, reason = '', idempotencyKey = generateKey(), ...options }: SignalOptions,
+  { data, dataText, reject = false, reason = '', idempotencyKey = generateKey() }: SignalOptions,
 ): SignalRequest {
-  // A misspelt `reject` would approve the step, so an unknown option is an error.
-  const { deadlineMs: _deadlineMs, signal: _signal, ...unknown } = options;
-  const [unknownName] = Object.keys(unknown);
-  if (unknownName !== undefined) throw invalid(unknownName, 'is not an option: use data, dataText, reject or reason');
   if (typeof reject !== 'boolean') throw invalid('reject', 'must be true or false');
-  const request = { jobId, data: jsonOf(jobId, data, dataText), reject, reason, sender, idempotencyKey };
+  const request = { jobId, data: jsonOf(data, dataText), reject, reason, sender, idempotencyKey };
   checked('SignalJobRequest', request);
   return request;
 }
 
-function jsonOf(jobId: string, data: unknown, dataText: string | undefined): string {
+function jsonOf(data: unknown, dataText: string | undefined): string {
   if (data === undefined) return dataText ?? '';
   if (dataText !== undefined) throw invalid('data', 'excludes `dataText`: give one of them');
-  const step = jobId.slice(jobId.indexOf('.') + 1);
-  return jsonText(data, { name: 'data', owner: `the signal for the step ${step}` });
+  return inputText(data, 'data');
 }

@@ -1,5 +1,5 @@
 import { placeInHandler } from '../values/field-warnings.js';
-import { jsonText } from '../values/write-json.js';
+import { outputText } from '../values/write-json.js';
 import type { HeldAttempt } from '../worker/core/attempt.js';
 import { currentAttempt } from '../worker/core/attempt-scope.js';
 import {
@@ -80,7 +80,7 @@ function wrapped(handler: Handler, middleware: readonly DurableMiddleware[]): Ha
       onAbandoned: () => attempt.abort('a middleware has thrown'),
     });
     if (!isJson || result === undefined) return result;
-    return Buffer.from(jsonText(result, placeInHandler('result', attempt.handlerName)));
+    return Buffer.from(outputText(result, placeInHandler('result', attempt.handlerName)));
   };
 }
 

@@ -1,4 +1,5 @@
 import { LABEL_VALUE_MAX_CHARACTERS, LABELS_MAX, ON_FAILURE_LABELS_MAX } from '@synod/wire';
+import { givenEntries } from '../convert/loose-fields.js';
 import { stepJobsOf } from '../specs/inner-jobs.js';
 import { isSizeRefusal } from '../stored-values/surplus-payloads.js';
 import type { JobSpec } from '../types.js';
@@ -43,7 +44,7 @@ export class OptionalLabels {
   }
 
   private withLabels(job: JobSpec, place: string, offered: readonly Label[], maxLabels: number): JobSpec {
-    const labels = { ...job.labels };
+    const labels = Object.fromEntries(givenEntries(job.labels ?? {}, 'labels')) as Record<string, string>;
     const mostInSteps = mostLabelsInSteps(job);
     for (const [name, value] of offered) {
       if (!isUnset(labels[name])) continue;

@@ -1,7 +1,8 @@
 import { PROGRESS_VALUE_MAX_BYTES } from '@synod/wire';
 import { invalid } from '../convert/checks.js';
+import { parseJson } from '../values/read-json.js';
 import { unlessThrown } from '../values/text-of.js';
-import { jsonText } from '../values/write-json.js';
+import { outputText } from '../values/write-json.js';
 import { warnOnce } from '../warnings.js';
 
 /** An attempt's progress. A command reports progress by printing a line such as `[progress 40%] 4 of 10 files`. */
@@ -27,7 +28,7 @@ export function progressLine(fraction: number, text = '', valueText?: string): s
 
 /** @throws SynodClientError `invalidArgument` if the value is too large, or JSON can't hold it */
 export function progressValueText(value: unknown, handlerName: string): string {
-  const text = jsonText(value, { name: 'progress', owner: `the handler ${handlerName}` });
+  const text = outputText(value, { name: 'progress', owner: `the handler ${handlerName}` });
   const bytes = Buffer.byteLength(text);
   if (bytes <= PROGRESS_VALUE_MAX_BYTES) return text;
   throw invalid('progress', `has a value of ${bytes} bytes, more than ${PROGRESS_VALUE_MAX_BYTES}: report a summary`);
@@ -47,7 +48,7 @@ export function checkFraction(fraction: unknown, handlerName: string): void {
 /** Parses a progress line. Returns undefined for any other line. */
 export function readProgressLine(line: string): ProgressMark | undefined {
   const at = line.lastIndexOf(VALUE_MARKER);
-  const value = at < 0 ? undefined : unlessThrown((): unknown => JSON.parse(line.slice(at + VALUE_MARKER.length)));
+  const value = at < 0 ? undefined : unlessThrown(() => parseJson(line.slice(at + VALUE_MARKER.length)));
   const [, percent, text = ''] = LINE.exec(value === undefined ? line : line.slice(0, at)) ?? [];
   if (percent === undefined || Number(percent) > 100) return undefined;
   return { fraction: Number(percent) / 100, text, ...(value !== undefined && { value }) };

@@ -10,6 +10,8 @@ import {
   writeTriggerScheduleRequest,
 } from '@synod/wire';
 import type { WireBackfillScheduleResponse, WireTriggerScheduleResponse } from '@synod/wire';
+import { rejectBadArguments, throwOnBadArguments } from '../arguments/check-arguments.js';
+import { SCHEDULE_CALLS, SCHEDULE_ITERATORS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls, Once } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
 import { givenValues } from '../convert/parameters.js';
@@ -73,6 +75,11 @@ export interface RevisionOptions extends CallOptions {
  * are instances of {@link SynodClientError}.
  */
 export class Schedules {
+  static {
+    rejectBadArguments(this.prototype, SCHEDULE_CALLS);
+    throwOnBadArguments(this.prototype, SCHEDULE_ITERATORS);
+  }
+
   /** @internal Use `client.schedules`. */
   constructor(
     private readonly calls: Calls,

@@ -1,5 +1,7 @@
 import { callUnary } from '@synod/rpc';
 import type { WireWorkdaySet } from '@synod/wire';
+import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { WORKDAY_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked, invalid, required } from '../convert/checks.js';
 import { warningsField } from '../convert/warnings.js';
@@ -26,6 +28,10 @@ export interface WorkdaySet {
 
 /** Manages the named sets of working days that schedules refer to. Available as `client.workdays`. */
 export class Workdays {
+  static {
+    rejectBadArguments(this.prototype, WORKDAY_CALLS);
+  }
+
   /** @internal Use `client.workdays`. */
   constructor(private readonly calls: Calls) {}
 

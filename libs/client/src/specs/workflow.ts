@@ -4,8 +4,7 @@ import type { JobOptions, StepSpec, WaitTaskSpec, WorkflowTaskSpec } from '../ge
 import { mergedOptions, snapshotOf } from '../submit/job-options.js';
 import { JobFailedError } from '../jobs/job-result.js';
 import type { JobSpec, NeededEnd, ParameterValue } from '../types.js';
-import { warnOfField } from '../values/field-warnings.js';
-import { writeJson } from '../values/write-json.js';
+import { inputText } from '../values/write-json.js';
 import type { HandlerContext } from '../worker/handlers/context.js';
 import { withNesting, type Nesting } from './nested-step.js';
 import { refuseMistakes, type BuiltStep, type IgnoredKey } from './step-mistakes.js';
@@ -271,15 +270,9 @@ function stepOf(name: string, job: JobSpec, { needs, forEach, ...rest }: PlainOp
   if (typeof forEach === 'string') return { ...step, forEach };
   if (!Array.isArray(forEach)) throw invalid('forEach', `of ${name} must be an array, or the path to a list`);
   if (forEach.length === 0) throw invalid('forEach', `of ${name} is empty: leave the step out`);
-  return { ...step, items: Array.from(forEach, (item, index) => itemText(name, item, index)) };
+  return { ...step, items: Array.from(forEach, (item, index) => itemText(item, `${name}.forEach[${index}]`)) };
 }
 
-function itemText(step: string, item: unknown, index: number): string {
-  if (typeof item === 'string' || typeof item === 'bigint') return String(item);
-  // The item is encoded inside an array, where JSON has a text for `undefined` too.
-  const { text, changes } = writeJson([item], 'forEach');
-  for (const { path, problem } of changes) {
-    warnOfField({ name: 'forEach', owner: `the step ${step}` }, path.with(0, index), problem);
-  }
-  return text.slice(1, -1);
+function itemText(item: unknown, field: string): string {
+  return typeof item === 'string' ? item : inputText(item, field);
 }

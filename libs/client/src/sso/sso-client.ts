@@ -10,6 +10,8 @@ import {
   writeSetSsoRequest,
   type WireNewSession,
 } from '@synod/wire';
+import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { SSO_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { wholeList } from '../connection/whole-list.js';
 import { checked } from '../convert/checks.js';
@@ -31,6 +33,10 @@ const PATIENT = { enoughMs: 20_000 };
 
 /** Single sign-on: providers, their rules, and sessions. Available as `client.sso`. */
 export class SsoClient {
+  static {
+    rejectBadArguments(this.prototype, SSO_CALLS);
+  }
+
   /** @internal Use `client.sso`. */
   constructor(private readonly calls: Calls) {}
 

@@ -1,4 +1,6 @@
 import { callUnary } from '@synod/rpc';
+import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { BUNDLE_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 
 /** The slowest connection, in bytes per millisecond, over which an archive is sent without a try timing out. */
@@ -19,6 +21,10 @@ export interface UploadedBundle {
 
 /** Uploads and downloads the archives of files that travel with jobs. Available as `client.bundles`. */
 export class Bundles {
+  static {
+    rejectBadArguments(this.prototype, BUNDLE_CALLS);
+  }
+
   /** @internal Use `client.bundles`. */
   constructor(private readonly calls: Calls) {}
 

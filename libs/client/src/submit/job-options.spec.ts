@@ -24,14 +24,11 @@ describe('an option that is undefined', () => {
     expect(ofWorkflow).toStrictEqual({ ...defaults, ...changes });
   });
 
-  it('is left out of labels and variables, but not out of a filter, which would then select more jobs', () => {
+  it('is left out of labels and variables, but is refused in a filter, which would then select more jobs', () => {
     const labels = { team: 'a', customer: undefined };
     const wire = specToWire({ exec: { command: 'true', env: labels }, labels } as never);
     expect([wire.labels, wire.exec?.env]).toStrictEqual([{ team: 'a' }, { team: 'a' }]);
-    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-    expect(checked('JobFilter', { labels }).labels).toHaveProperty('customer');
-    expect(emitWarning).toHaveBeenCalledTimes(1);
-    emitWarning.mockRestore();
+    expect(() => checked('JobFilter', { labels })).toThrow('labels.customer must be a string, not undefined');
   });
 
   it("doesn't change the timing of a schedule", () => {

@@ -1,8 +1,9 @@
 import { types } from 'node:util';
+import { required } from '../convert/checks.js';
 import type { JobOptions } from '../generated/api-types.js';
-import { placeInHandler } from '../values/field-warnings.js';
+import { copyOfPayload } from '../values/payload-copies.js';
 import { isPlainObject, isUnset, withoutUnset, type Fields } from '../values/plain.js';
-import { jsonText } from '../values/write-json.js';
+import { refuseLosses, writeJson } from '../values/write-json.js';
 
 /**
  * Marks a job whose `onDuplicate` and `maxDelayMs` are only defaults. They are left out if the job is sent without a
@@ -15,6 +16,7 @@ export const HAS_DEFAULT_DUPLICATE_POLICY = Symbol.for('synod.hasDefaultDuplicat
  * undefined or null counts as not given, so its default stays.
  */
 export function mergedOptions<Options extends JobOptions>(defaults: Options, overrides: Options | undefined): Options {
+  if (!isUnset(overrides)) required(overrides, 'options');
   const merged: Record<string | symbol, unknown> = {};
   for (const [name, value] of Object.entries(defaults)) {
     if (!isUnset(value)) merged[name] = snapshotOf(value);
@@ -55,9 +57,13 @@ export function snapshotOf<Value>(value: Value): Value {
   const { handler, secretPayload } = copy;
   for (const [key, field] of Object.entries(copy)) {
     const isPayload = key === 'json' && typeof handler === 'string' && field !== undefined;
-    copy[key] = isPayload
-      ? JSON.parse(jsonText(field, placeInHandler('payload', handler, secretPayload === true)))
-      : snapshotOf(field);
+    copy[key] = isPayload ? snapshotOfPayload(field, secretPayload === true) : snapshotOf(field);
   }
   return copy as Value;
+}
+
+function snapshotOfPayload(payload: unknown, isSecret: boolean): unknown {
+  const written = writeJson(payload, 'payload', isSecret);
+  refuseLosses(written.losses, 'payload', isSecret);
+  return copyOfPayload(payload, written);
 }

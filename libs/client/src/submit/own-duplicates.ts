@@ -1,19 +1,24 @@
 import { currentAttempt } from '../worker/core/attempt-scope.js';
+import { UnrecoverableError } from '../worker/handlers/retries.js';
 import type { SubmitResult } from './submit-results.js';
 
-/** Passes on the answer to a submission. If a handler has submitted a duplicate of its own job, it warns first. */
-export function warnOfOwnDuplicate<Answer extends SubmitResult | readonly (SubmitResult | string)[]>(
+/**
+ * Passes on the answer to a submission, unless a handler has submitted only a duplicate of its own job. An error must
+ * mean that nothing was submitted, so a batch with other jobs gets a warning.
+ * @throws UnrecoverableError because another try would repeat the handler's work, and be refused again
+ */
+export function refuseOwnDuplicate<Answer extends SubmitResult | readonly (SubmitResult | string)[]>(
   submitted: Promise<Answer>,
 ): Promise<Answer> {
   const attempt = currentAttempt();
   if (attempt === undefined) return submitted;
   return submitted.then((answer) => {
     const results = [answer].flat() as (SubmitResult | string)[];
-    if (results.some((result) => isDuplicateOf(attempt.jobId, result))) {
-      attempt.warn(
-        `no job was added, because the submitted job is a duplicate of job ${attempt.jobId}, which has submitted it: to run this job again, call restart(payload), or submit with onDuplicate: 'keep' and without uniqueForMs`,
-      );
-    }
+    const duplicates = results.filter((result) => isDuplicateOf(attempt.jobId, result));
+    if (duplicates.length === 0) return answer;
+    const message = `no job was added, because the submitted job is a duplicate of job ${attempt.jobId}, which has submitted it: to run this job again, call restart(payload), or submit with onDuplicate: 'keep' and without uniqueForMs`;
+    if (duplicates.length === results.length) throw new UnrecoverableError(message);
+    attempt.warn(message);
     return answer;
   });
 }

@@ -6,6 +6,8 @@ import type {
   WireSubmissionInput,
   WireSubmitStreamResponse,
 } from '@synod/wire';
+import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { SUBMITTER_CALLS } from '../arguments/client-rules.js';
 import type { Calls, Outage } from '../connection/calls.js';
 import type { Coordinator } from '../connection/channels.js';
 import { requestBytes } from '../connection/request-bytes.js';
@@ -22,7 +24,7 @@ import { sendSpecs } from '../stored-values/send-specs.js';
 import { isSizeRefusal, movableBytes } from '../stored-values/surplus-payloads.js';
 import { uploadPayloads } from '../stored-values/transfers.js';
 import { warnOfSubmission } from './submission-warnings.js';
-import { warnOfOwnDuplicate } from './own-duplicates.js';
+import { refuseOwnDuplicate } from './own-duplicates.js';
 import type { JobSpec } from '../types.js';
 
 export interface SubmitterOptions {
@@ -142,6 +144,10 @@ type Stream = ReturnType<Coordinator['jobs']['submitStream']>;
  * idempotency keys, so no job is duplicated.
  */
 export class Submitter {
+  static {
+    rejectBadArguments(this.prototype, SUBMITTER_CALLS);
+  }
+
   private readonly maxBatchJobs: number;
   private readonly maxInFlightBatches: number;
   private readonly maxPendingJobs: number;
@@ -189,7 +195,7 @@ export class Submitter {
   /** Submits up to 10,000 jobs atomically. Resolves with the job ids, in the order of `specs`. */
   submitMany(specs: readonly JobSpec[]): Promise<readonly string[]> {
     if (this.closing) return Promise.reject(clientError('closed', 'this submitter was closed: make a new one'));
-    return warnOfOwnDuplicate(
+    return refuseOwnDuplicate(
       this.middleware === undefined ? this.enqueue(specs) : this.enqueueAfter(this.middleware, specs),
     );
   }

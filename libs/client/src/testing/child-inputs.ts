@@ -1,6 +1,7 @@
 import type { WirePartInput } from '@synod/wire';
 import { parseResult } from '../jobs/job-result.js';
 import { isObject } from '../values/plain.js';
+import { writeJson } from '../values/write-json.js';
 import { asJson } from '../worker/stored-values/stored-inputs.js';
 import { allowsFailedItems, hasItems, hasSucceeded, outcomesText } from './allowed-failures.js';
 import { needsOf } from './check-workflow.js';
@@ -100,7 +101,7 @@ export function readItems(step: TestJob, forEach: string): readonly (string | un
   let value: unknown =
     earlier === undefined
       ? Object.fromEntries(inputsOf(step).params.map((parameter) => [parameter.name, parameter.value]))
-      : (parseResult(resultText(earlier)).value ?? null);
+      : (parseResult(resultText(earlier)) ?? null);
   for (const key of path) {
     const outer = opened(value);
     value = isObject(outer) && Object.hasOwn(outer, key) ? outer[key] : undefined;
@@ -115,7 +116,7 @@ export function readItems(step: TestJob, forEach: string): readonly (string | un
 
 /** A path also leads into a string that holds JSON. */
 function opened(value: unknown): unknown {
-  return typeof value === 'string' ? (parseResult(value.trim()).value ?? null) : value;
+  return typeof value === 'string' ? (parseResult(value.trim()) ?? null) : value;
 }
 
 function itemsOf(list: unknown): readonly string[] | undefined {
@@ -128,5 +129,5 @@ function itemsOf(list: unknown): readonly string[] | undefined {
 }
 
 function itemText(item: unknown): string {
-  return typeof item === 'string' ? item : JSON.stringify(item);
+  return typeof item === 'string' ? item : writeJson(item, 'item').text;
 }

@@ -5,6 +5,7 @@ import { SynodClientError } from '../errors.js';
 import { TestClient } from '../testing.js';
 import { defineHandler } from '../worker/handlers/define-handler.js';
 import { workflow } from '../specs/workflow.js';
+import { parseJson } from './read-json.js';
 import { collectWarnings } from './warnings.spec-support.js';
 
 const SEED = 55;
@@ -28,8 +29,6 @@ class Account {
   }
 }
 
-class Stack extends Array<number> {}
-
 const TEXTS = ['', '007', '42', 'null', 'Zoë 😀', '"quoted" \\ \n\0', '\ud800', '[1234567890123456789]'];
 const NUMBERS = [0, -0, 1, -7, 0.1 + 0.2, 1e-7, 5e-324, 1e20, 1e21, Number.MAX_VALUE, Number.MAX_SAFE_INTEGER];
 const KEYS = ['id', 'to', '', 'a b', 'json', 'length', 'é'];
@@ -38,31 +37,18 @@ const ORDINARY: readonly Type[] = [
   { schema: z.string(), create: (random) => random.pick(TEXTS) },
   { schema: z.number(), create: (random) => random.pick(NUMBERS) },
   { schema: z.number(), create: (random) => random.between(-1, 1) * 10 ** random.integer(-12, 12) },
+  { schema: z.bigint(), create: (random) => 2n ** 70n + BigInt(random.nextUint32()) },
   { schema: z.boolean(), create: (random) => random.chance(0.5) },
   { schema: z.null(), create: () => null },
 ];
 
-const UNUSUAL: readonly Type[] = [
-  { schema: z.coerce.date(), create: (random) => new Date(random.nextUint32()) },
-  { schema: z.date(), create: (random) => new Date(random.nextUint32()) },
-  { schema: z.bigint(), create: (random) => BigInt(random.nextUint32()) },
+const LOSSY: readonly Type[] = [
   { schema: z.object({ id: z.number() }), create: () => ({ id: 1, notInSchema: true }) },
   ...[
-    () => new Set([1]),
-    () => new Map([['a', 1]]),
     () => new Account(250),
-    () => Stack.of(1),
     () => NaN,
     () => -Infinity,
-    () => [undefined],
-    () => new Array<number>(2),
     () => Object.assign([1], { total: 1 }),
-    () => Buffer.from('bytes'),
-    () => Float64Array.of(0.5),
-    () => new ArrayBuffer(2),
-    () => new RangeError('too far'),
-    () => /a+/g,
-    () => new URL('https://example.org/'),
     () => ({ rows: Promise.resolve(1) }),
     () => ({ round: Math.round }),
     () => ({ [Symbol.for('kind')]: 1 }),
@@ -122,7 +108,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   'an item': async (name, value) => {
     const flow = workflow().step(name, { exec: { command: 'true' } }, { forEach: [[value]] });
     const [item = ''] = flow.job().workflow?.steps[0]?.items ?? [];
-    return (JSON.parse(item) as unknown[])[0];
+    return (parseJson(item) as unknown[])[0];
   },
 };
 
@@ -144,11 +130,11 @@ describe.each(Object.entries(ROUTES))('a generated value of a generated type, se
     }
   });
 
-  it('arrives equal, or its sender gets an error or a warning', async () => {
+  it('arrives equal, or else is refused as an input and causes a warning as a result', async () => {
     const random = new SeededRandom(SEED);
     const outcomes = new Set<string>();
     for (let index = 0; index < VALUES_PER_TEST; index += 1) {
-      const { schema, create } = typeOf(random, [...ORDINARY, ...UNUSUAL]);
+      const { schema, create } = typeOf(random, [...ORDINARY, ...LOSSY]);
       warnings.length = 0;
       try {
         const arrived = await route(`${handlerPrefix}-any-${index}`, create(new SeededRandom(index)), schema);
@@ -158,6 +144,6 @@ describe.each(Object.entries(ROUTES))('a generated value of a generated type, se
         outcomes.add(error instanceof SynodClientError ? 'error' : `value ${index} caused ${String(error)}`);
       }
     }
-    expect([...outcomes].sort()).toEqual(['equal', 'error', 'warning']);
+    expect([...outcomes].sort()).toEqual(['equal', routeName.startsWith('a result') ? 'warning' : 'error']);
   });
 });

@@ -2,10 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { isPromiseLike, whenResolved } from '../promises.js';
 import type { PayloadSchema } from '../worker/handlers/schema.js';
 import { warnOfField, type FieldPath, type Place, type Problem } from './field-warnings.js';
-import type { JsonChange } from './json-changes.js';
 import { isObject, type Fields } from './plain.js';
 import { unlessThrown } from './text-of.js';
-import { warnOfChanges } from './write-json.js';
+import type { Loss } from './write-json.js';
 
 const MAX_WATCHED_FIELDS = 100;
 const DROPPED: Problem = {
@@ -21,36 +20,46 @@ export interface Validated {
 }
 
 /**
- * Warns of the changes that JSON makes to `original`, except for those that the schema undoes. For example, a schema
- * may turn the text of a Date into a Date again, or take only the public fields of a class instance.
+ * Returns those losses of `original` that matter to the receiver. For example, a schema may take only the public fields
+ * of a class instance.
  */
-export function warnOfLastingChanges(
-  place: Place,
+export function lastingLosses(
   original: unknown,
-  changes: readonly JsonChange[],
+  losses: readonly Loss[],
   { schema, output }: Validated,
-): void {
-  const lasting = changes.filter(({ path, value }) => !hasAt(output, path, value));
-  if (lasting.length === 0) return;
-  // A change is also harmless if the schema makes the same of the original as of its JSON form.
+): readonly Loss[] {
+  let lasting = losses.filter(({ path, value }) => !hasAt(output, path, value));
+  if (lasting.length === 0) return lasting;
+  // A loss is also harmless if the schema makes the same of the original as of its JSON form.
   probe(schema, original, (direct) => {
-    if (direct === undefined) return warnOfChanges(place, lasting);
-    if (isDeepStrictEqual(direct.value, output)) return;
-    const differs = ({ path }: JsonChange) => !hasAt(output, path, valueAt(direct.value, path));
-    warnOfChanges(place, lasting.filter(differs));
+    if (direct === undefined) return;
+    const isSame = isDeepStrictEqual(direct.value, output);
+    lasting = isSame ? [] : lasting.filter(({ path }) => !hasAt(output, path, valueAt(direct.value, path)));
   });
+  return lasting;
+}
+
+/** Returns the fields that a synchronous schema drops. */
+export function droppedFields(validated: Validated): readonly Loss[] {
+  const dropped: Loss[] = [];
+  findDroppedFields(validated, (path) => dropped.push({ path, value: undefined, text: DROPPED.text }));
+  return dropped;
+}
+
+export function warnOfDroppedFields(place: Place, validated: Validated): void {
+  findDroppedFields(validated, (path) => warnOfField(place, path, DROPPED));
 }
 
 /**
- * Warns of the fields that the schema drops. A field that is missing from the output may also have been renamed or
+ * Reports the fields that the schema drops. A field that is missing from the output may also have been renamed or
  * combined by a transformation. So the schema runs once more, on a copy that notices which of these fields it reads.
  */
-export function warnOfDroppedFields(place: Place, { schema, input, output }: Validated): void {
+function findDroppedFields({ schema, input, output }: Validated, report: (path: FieldPath) => void): void {
   const unread = new Set<FieldPath>();
   const watched = unlessThrown(() => withWatchedFields(input, output, [], unread));
   if (watched === undefined || unread.size === 0) return;
   probe(schema, watched, (accepted) => {
-    if (accepted !== undefined) for (const path of unread) warnOfField(place, path, DROPPED);
+    if (accepted !== undefined) for (const path of unread) report(path);
   });
 }
 

@@ -1,49 +1,150 @@
+import { randomUUID } from 'node:crypto';
 import { runInNewContext } from 'node:vm';
+import type { WireCalledJob } from '@synod/wire';
 import { z } from 'zod';
-import type { Calls } from '../connection/calls.js';
 import { specToWire } from '../convert/spec.js';
-import { signalJob } from '../jobs/signals.js';
+import { workflow } from '../specs/workflow.js';
+import { snapshotOf } from '../submit/job-options.js';
 import { TestClient } from '../testing.js';
+import { fingerprintOf, fingerprintsOf } from '../worker/durable/call-matching.js';
 import { defineHandler } from '../worker/handlers/define-handler.js';
 import { parseEarlierResults } from '../worker/handlers/earlier-results.js';
-import { roundedNumbersIn } from './rounded-numbers.js';
+import { parseJson } from './read-json.js';
 import { collectWarnings } from './warnings.spec-support.js';
 
 const warnings = collectWarnings();
 const containing = (text: string): unknown => expect.stringContaining(text);
 
-describe('a payload that JSON changes', () => {
-  it('is still sent, with one warning that names the field and the remedy', () => {
-    const tag = defineHandler('tag');
-    for (const id of [1, 2]) {
-      const { handler } = tag.job({ rows: [{ tags: new Set([id]) }, { tags: new Set([id]) }] });
-      expect(handler.json).toEqual({ rows: [{ tags: {} }, { tags: {} }] });
-    }
+class Account {
+  readonly currency = 'EUR';
+  readonly #cents: number;
+
+  constructor(cents: number) {
+    this.#cents = cents;
+  }
+
+  get cents(): number {
+    return this.#cents;
+  }
+}
+
+class Point {
+  constructor(readonly x: number) {}
+
+  moved(): Point {
+    return new Point(this.x + 1);
+  }
+}
+
+const ID = 1234567890123456789n;
+
+const WHOLE_VALUES: [string, unknown, unknown][] = [
+  ['a Set', new Set(['ann', new Set([1])]), ['ann', [1]]],
+  [
+    'a Map',
+    new Map<unknown, unknown>([
+      ['a', new Date(0)],
+      [7, 1],
+    ]),
+    { a: '1970-01-01T00:00:00.000Z', 7: 1 },
+  ],
+  ['a typed array', [Float64Array.of(0.5), BigInt64Array.of(ID)], [[0.5], [ID]]],
+  ['an ArrayBuffer', Uint8Array.of(1, 2).buffer, [1, 2]],
+  ['a RegExp', /a+/g, '/a+/g'],
+  ['an Error', Object.assign(new RangeError('far'), { code: 7 }), { name: 'RangeError', message: 'far', code: 7 }],
+  ['an instance with public fields', new Point(1), { x: 1 }],
+  ['a bigint', [ID, -ID, 5n, 10n ** 400n], [ID, -ID, 5, 10n ** 400n]],
+  ['a number beyond 2^53', [Number(ID), 1e20, 2 ** 53], [Number(ID), 1e20, 2 ** 53]],
+];
+
+describe.each(WHOLE_VALUES)('%s', (_name, value, arrived) => {
+  it('arrives with its content in a payload, a result and the result of a step', async () => {
+    const seen: unknown[] = [];
+    const relay = defineHandler<{ value: unknown }>('relay');
+    const handler = relay.handler(async ({ payload, step }) => {
+      seen.push(payload.value, await step('load', () => value));
+      return { own: value, sentOn: payload.value };
+    });
+    const result = await new TestClient({ handlers: [handler], interruptSteps: true }).run(relay.job({ value }));
+    expect(seen.slice(-2)).toEqual([arrived, arrived]);
+    expect({ result, warnings }).toEqual({ result: { own: arrived, sentOn: arrived }, warnings: [] });
+  });
+});
+
+const LOSSY_VALUES: [string, unknown][] = [
+  ['is NaN or infinite', -Infinity],
+  ['is an invalid Date', new Date(NaN)],
+  ['is a function', Math.round],
+  ['is a promise', Promise.resolve(1)],
+  ['is an instance of Account', new Account(250)],
+  ['is an instance of WeakMap', new WeakMap()],
+  ['is an instance of URLSearchParams', new URLSearchParams('a=1')],
+  ['is a Map whose keys', new Map([[{ id: 1 }, 'a']])],
+  [
+    'is a Map whose keys',
+    new Map<unknown, string>([
+      [1, 'a'],
+      ['1', 'b'],
+    ]),
+  ],
+  ['is an array with a property', Object.assign([1], { total: 1 })],
+];
+
+describe.each(LOSSY_VALUES)('a value that %s (%#)', (problem, value) => {
+  it('is refused in a payload, a signal, a message and an item', async () => {
+    const client = new TestClient();
+    const data = { rows: new Set([value]) };
+    expect(() => defineHandler('a').job(data)).toThrow(`payload.rows[0] ${problem}`);
+    await expect(client.submit({ handler: { handler: 'a', json: data } })).rejects.toThrow(problem);
+    await expect(client.signal('j1.approve', { data })).rejects.toThrow(`data.rows[0] ${problem}`);
+    await expect(client.send('j1', 'topic', data)).rejects.toThrow(`data.rows[0] ${problem}`);
+    expect(() => workflow().step('each', { exec: { command: 'a' } }, { forEach: [data] })).toThrow(problem);
+  });
+
+  it('causes a warning in a result, and does not fail the job', async () => {
+    const report = defineHandler(`report-${randomUUID()}`);
+    const client = new TestClient({ handlers: [report.handler(() => ({ value, total: 1 }))] });
+    expect(await client.run(report.job())).toMatchObject({ total: 1 });
     expect(warnings).toEqual([
-      'SYNOD_VALUE_CHANGED: payload.rows[0].tags of the handler tag is an instance of Set, and arrives as {}: ' +
-        'send an array, such as [...set]',
+      containing(`SYNOD_VALUE_CHANGED: result.value of the handler ${report.name} ${problem}`),
     ]);
   });
+});
 
-  it('causes only a few warnings if its keys are data', () => {
-    const seen = defineHandler('seen');
-    for (let user = 0; user < 100; user += 1) seen.job({ [`user${user}`]: new Date(0) });
-    expect(warnings).toHaveLength(10);
-  });
+it('the refusal of a secret payload names none of its keys', () => {
+  expect(() => defineHandler('a').job({ hunter2: NaN }, { secretPayload: true })).toThrow(/^payload has a part that/);
+});
 
-  it('causes a warning only for the fields that the schema does not restore', () => {
-    const payload = z.object({ at: z.coerce.date(), year: z.coerce.date().transform(Number), more: z.unknown() });
-    defineHandler('restored', { payload }).job({ at: new Date(0), year: new Date(0), more: new Date(0) });
-    expect(warnings).toEqual([containing('SYNOD_VALUE_CONVERTED: payload.more of the handler restored is a Date')]);
-  });
+it('an instance is sent if the schema takes only its public fields', () => {
+  const payload = z.object({ currency: z.string() });
+  expect(defineHandler('a', { payload }).job(new Account(1)).handler.json).toEqual({ currency: 'EUR' });
+});
 
-  it('is refused at once if JSON cannot hold it', () => {
-    const cycle: Record<string, unknown> = {};
-    cycle['parent'] = cycle;
-    // Node names the field, and Bun doesn't.
-    expect(() => defineHandler('a').job(cycle)).toThrow(/^payload can't be written as JSON: [^]*('parent'|cyclic)/);
-    expect(() => defineHandler('a').job({ ids: [1, 2n] })).toThrow('payload.ids[1] is a bigint: send it as a string');
-  });
+it('a payload that contains itself is refused at once', () => {
+  const cycle: Record<string, unknown> = {};
+  cycle['parent'] = cycle;
+  // Node names the field, and Bun doesn't.
+  expect(() => defineHandler('a').job(cycle)).toThrow(/^payload can't be written as JSON: [^]*('parent'|cyclic)/);
+  cycle['parent'] = new Set([cycle]);
+  expect(() => defineHandler('a').job(cycle)).toThrow('payload contains itself');
+});
+
+it("the types of a handler's payload and result are those that arrive", async () => {
+  const tag = defineHandler<{ at: Date; tags: Set<string> }, Map<string, bigint>>('tag');
+  const handler = tag.handler(({ payload }) => new Map([[payload.at.slice(0, 4) + payload.tags.join(), ID]]));
+  const job = tag.job({ at: new Date(0), tags: new Set(['a']) });
+  const result: Record<string, number | bigint> = await new TestClient({ handlers: [handler] }).run(job);
+  expect(result).toEqual({ '1970a': ID });
+});
+
+it('a called job keeps the fingerprint that it got when Sets were sent empty and integers were rounded', () => {
+  const tag = defineHandler('tag');
+  const jobs = [tag.job({ tags: new Set(['a']), id: ID }), tag.job({ tags: new Set(['b']) })];
+  const recorded = [tag.job({ tags: {}, id: Number(ID) }), tag.job({ tags: {} })].map((job) => fingerprintOf(job));
+  const stored = recorded.toReversed().map((fingerprint) => ({ fingerprint }) as WireCalledJob);
+  expect(fingerprintsOf(jobs, stored)).toEqual(recorded);
+  expect(fingerprintsOf(jobs.map(snapshotOf), stored)).toEqual(recorded);
+  expect(fingerprintOf(tag.job([ID]))).not.toBe(fingerprintOf(tag.job([ID + 1n])));
 });
 
 it('undefined fields, shared objects and objects of another context or without a prototype cause no warning', () => {
@@ -58,7 +159,7 @@ it('undefined fields, shared objects and objects of another context or without a
   expect(warnings).toEqual([]);
 });
 
-it('a schema that drops a field causes a warning, and one that renames, defaults or converts fields does not', () => {
+it('a field that the schema drops is refused, and one that it renames, defaults or converts is not', () => {
   const line = z.object({ count: z.number().default(1), price: z.string().transform(Number) });
   const payload = z.object({ old: z.string(), lines: z.array(line) });
   const renaming = payload.transform(({ old, lines }) => ({ renamed: old, lines }));
@@ -66,14 +167,7 @@ it('a schema that drops a field causes a warning, and one that renames, defaults
   order.job({ old: 'a', lines: [{ price: '1.5' }] });
   expect(warnings).toEqual([]);
   const withNote = { price: '1.5', note: 'fragile' };
-  order.job({ old: 'a', lines: [withNote] });
-  expect(warnings).toEqual([containing('SYNOD_FIELD_DROPPED: payload.lines[0].note of the handler order')]);
-});
-
-it('the data of a signal is checked like a payload', async () => {
-  const calls = { write: () => Promise.reject(new Error('sent')) } as unknown as Calls;
-  await expect(signalJob(calls, 'j1.approve', '', { data: { limit: NaN } })).rejects.toThrow('sent');
-  expect(warnings).toEqual([containing('data.limit of the signal for the step approve is NaN')]);
+  expect(() => order.job({ old: 'a', lines: [withNote] })).toThrow('payload.lines[0].note is not in the schema');
 });
 
 it('a worker warns of a field that its schema drops, and runs the schema again only for the first such job', async () => {
@@ -107,46 +201,43 @@ it.each(['12 Main Street', '[draft] text', undefined])(
 
 describe('a number with more digits than JavaScript holds', () => {
   it.each([
-    ['1234567890123456789', [[]]],
-    ['{"a\\"": [1, {"b": "]"}, -9007199254740993], "c": 1e999}', [['a"', 2], ['c']]],
-    ['[0.1234567890123456789, 1e-999]', [[0], [1]]],
-    ['[9007199254740991, 100000000000000000000, 0.10000000000000001, 1.500000000000000000000, 1e+300]', []],
-    ['{"id": "1234567890123456789", "note": "ids: 1234567890123456789"}', []],
-  ])('is found in %s at %j', (json, paths) => {
-    expect(roundedNumbersIn(json)).toEqual(paths);
+    ['1234567890123456789', ID],
+    [
+      '{"a\\"": [1, {"b": "]"}, -9007199254740993], "c": 1, "c": 2}',
+      { 'a"': [1, { b: ']' }, -9007199254740993n], c: 2 },
+    ],
+    ['[1234567890123456800, 1234567890123456768]', [1234567890123456800n, 1234567890123456768n]],
+    ['[9007199254740991, 100000000000000000000, 1.500000000000000000000, 1e+300]', [2 ** 53 - 1, 1e20, 1.5, 1e300]],
+    ['{"note": "ids: 1234567890123456789"}', { note: 'ids: 1234567890123456789' }],
+  ])('is read exactly from %s', (json, value) => {
+    expect(parseJson(json, { name: 'payload', owner: 'a job' })).toEqual(value);
+    expect(warnings).toEqual([]);
   });
 
-  it('causes a warning in a payload, whose exact text the handler gets', async () => {
-    const text = '{"id": 1234567890123456789}';
+  it('is a bigint in the result of an earlier step', () => {
+    expect(parseEarlierResults({ find: '{"id": 1234567890123456789}' })).toEqual({ find: { id: ID } });
+  });
+
+  it('causes a warning if it is a fraction, whose exact text the handler gets', async () => {
+    const text = '{"share": 0.1234567890123456789}';
     const exact = defineHandler('exact').handler(({ payloadText }) => payloadText);
     const job = { handler: { handler: 'exact', payload: Buffer.from(text) } };
     await expect(new TestClient({ handlers: [exact] }).run(job)).resolves.toBe(text);
-    expect(warnings).toEqual([expect.stringMatching(/^SYNOD_NUMBER_ROUNDED: payload\.id .* context\.payloadText$/)]);
-  });
-
-  it('causes a warning for the caller that reads it in a result', async () => {
-    const id = () => Buffer.from('{"id": 1234567890123456789}');
-    await new TestClient({ handlers: { id } }).run({ handler: { handler: 'id' } });
-    expect(warnings).toEqual([containing('SYNOD_NUMBER_ROUNDED: result.id of the handler id')]);
-  });
-
-  it('causes a warning in the result of an earlier step only when the handler reads that result', () => {
-    const results = parseEarlierResults({ find: '{"id": 1234567890123456789}', count: '3' });
-    expect([results['count'], warnings]).toEqual([3, []]);
-    expect(results['find']).toHaveProperty('id');
-    expect(warnings).toEqual([expect.stringMatching(/result\.id of the step find .* context\.resultTexts$/)]);
+    expect(warnings).toEqual([containing('SYNOD_NUMBER_ROUNDED: payload of a job')]);
   });
 });
 
 it.each([
   ['uniqueKey', { exec: { command: 'a' }, uniqueKey: { id: 1 } }],
   ['labels', { exec: { command: 'a' }, labels: new Map([['a', 'b']]) }],
-  ['exec.args[]', { exec: { command: 'a', args: [undefined] } }],
+  ['exec.args[0]', { exec: { command: 'a', args: [undefined] } }],
   ['handler.payload', { handler: { handler: 'a', payload: { id: 1 } } }],
+  ['handler.payload', { handler: { handler: 'a', payload: 'ping' } }],
+  ['exec.env', { exec: { command: 'a', env: ['A=1'] } }],
+  ['broadcast', { exec: { command: 'a' }, broadcast: 'false' }],
   ['http.body', { http: { url: new URL('http://example.org/'), body: '{"id": 1}' } }],
-])('a value that the field %s cannot hold causes a warning', (field, spec) => {
-  specToWire(spec as never);
-  expect(warnings).toEqual([containing(`SYNOD_VALUE_CHANGED: ${field} of the request `)]);
+])('a value that the field %s cannot hold is refused', (field, spec) => {
+  expect(() => specToWire(spec as never)).toThrow(`${field} `);
 });
 
 it.each([

@@ -1,75 +1,114 @@
 import { randomUUID } from 'node:crypto';
+import { types } from 'node:util';
 import { invalid } from '../convert/checks.js';
-import { fieldName, warnOfField, type FieldPath, type Place } from './field-warnings.js';
-import { JsonChanges, type JsonChange } from './json-changes.js';
-import { isObject } from './plain.js';
+import { fieldName, valueChanged, warnOfField, type FieldPath, type Place } from './field-warnings.js';
+import { isOrdinary, jsonFormOf, lossOf } from './json-form.js';
+import { isObject, type Fields } from './plain.js';
+import { bigintOf } from './read-json.js';
 import { textOf } from './text-of.js';
+
+/** A field that doesn't arrive with all of its content. */
+export interface Loss {
+  readonly path: FieldPath;
+  readonly value: unknown;
+  /** What is lost, and the remedy. The text follows the field's name, and never quotes its value. */
+  readonly text: string;
+}
 
 export interface WrittenJson {
   readonly text: string;
-  /** The fields that the receiver won't get as they were given. */
-  readonly changes: readonly JsonChange[];
+  readonly losses: readonly Loss[];
+  /** Whether the value has a field that `JSON.stringify` can't be trusted with, such as a Set or a bigint. */
+  readonly isUnusual: boolean;
 }
 
+const CYCLE_IN_COLLECTION = 'contains itself through a Set, a Map or an Error, which are left empty: remove the cycle';
+
 /**
- * Encodes a value as JSON, and warns of the fields that this changes. `field` names the value in an error.
- * @throws SynodClientError `invalidArgument` if JSON can't hold the value
+ * Encodes a payload, a message or other input as JSON. `field` names the value in an error, which has no details if the
+ * value is secret.
+ * @throws SynodClientError `invalidArgument` if JSON can't hold all of the value's content
  */
-export function jsonText(value: unknown, place: Place, field = place.name): string {
-  const { text, changes } = writeJson(value, field, place.isSecret);
-  warnOfChanges(place, changes);
+export function inputText(value: unknown, field: string, isSecret = false): string {
+  const { text, losses } = writeJson(value, field, isSecret);
+  refuseLosses(losses, field, isSecret);
   return text;
 }
 
 /**
- * Like {@link jsonText}, but returns the changes instead of warning of them. With `isSecret`, an error has no details.
- * @throws SynodClientError `invalidArgument` if JSON can't hold the value
+ * Encodes what a handler has produced as JSON. The work is done, so lost content causes only a warning.
+ * @throws SynodClientError `invalidArgument` if the value has no JSON text at all
+ */
+export function outputText(value: unknown, place: Place, field = place.name): string {
+  const { text, losses } = writeJson(value, field, place.isSecret);
+  warnOfLosses(place, losses);
+  return text;
+}
+
+/** @throws SynodClientError `invalidArgument` if there is a loss */
+export function refuseLosses([loss]: readonly Loss[], field: string, isSecret = false): void {
+  if (loss === undefined) return;
+  if (isSecret) throw invalid(field, `has a part that ${loss.text}`);
+  throw invalid(fieldName(field, loss.path), loss.text);
+}
+
+export function warnOfLosses(place: Place, losses: readonly Loss[]): void {
+  for (const { path, text } of losses) warnOfField(place, path, valueChanged(text));
+}
+
+/**
+ * Encodes a value as JSON, and lists the fields that lose content. With `isSecret`, an error has no details.
+ * @throws SynodClientError `invalidArgument` if the value has no JSON text at all
  */
 export function writeJson(value: unknown, field: string, isSecret = false): WrittenJson {
-  const written = tryToWrite(value, field, isSecret);
-  if (written === undefined) throw invalid(field, `can't be written as JSON: it is a ${typeof value}`);
-  return written;
-}
-
-export function warnOfChanges(place: Place, changes: readonly JsonChange[]): void {
-  for (const { path, problem } of changes) warnOfField(place, path, problem);
-}
-
-/** Returns undefined for a value that has no JSON text, such as a function. */
-function tryToWrite(value: unknown, field: string, isSecret: boolean): WrittenJson | undefined {
-  try {
-    const text = JSON.stringify(value) as string | undefined;
-    if (text === undefined) return undefined;
-    const { found, hasNegativeZero } = new JsonChanges(value);
-    return { text: hasNegativeZero ? withNegativeZeros(value) : text, changes: found };
-  } catch (error) {
-    if (isSecret) throw invalid(field, "can't be written as JSON");
-    const path = pathOfBigInt(value);
-    const why = path === undefined ? textOf(error) : `${fieldName(field, path)} is a bigint: send it as a string`;
-    throw invalid(field, `can't be written as JSON: ${why}`);
+  if (value === undefined || typeof value === 'function' || typeof value === 'symbol') {
+    throw invalid(field, `can't be written as JSON: it is a ${typeof value}`);
   }
-}
-
-/** Returns the path of the bigint at which `JSON.stringify` fails. Returns undefined if it fails for another reason. */
-function pathOfBigInt(root: unknown): FieldPath | undefined {
-  const paths = new Map<unknown, FieldPath>();
-  let found: FieldPath | undefined;
+  let plainText: string | undefined;
   try {
-    JSON.stringify(root, function (this: unknown, key, value: unknown) {
-      const parent = paths.get(this);
-      const path = parent === undefined ? [] : [...parent, Array.isArray(this) ? Number(key) : key];
-      if (isObject(value)) paths.set(value, path);
-      if (typeof value === 'bigint') found = path;
-      return value;
-    });
+    plainText = JSON.stringify(value);
+    if (isOrdinary(value)) return { text: plainText, losses: [], isUnusual: false };
   } catch {
-    // The caller reports the failure.
+    // The cause may be a bigint. Any other cause is met again below.
   }
-  return found;
+  try {
+    return writeUnusual(value);
+  } catch (error) {
+    if (plainText === undefined)
+      throw invalid(field, `can't be written as JSON${isSecret ? '' : `: ${textOf(error)}`}`);
+    return { text: plainText, losses: [{ path: [], value, text: CYCLE_IN_COLLECTION }], isUnusual: true };
+  }
 }
 
-function withNegativeZeros(root: unknown): string {
+function writeUnusual(root: unknown): WrittenJson {
+  const losses: Loss[] = [];
+  const paths = new Map<unknown, FieldPath>();
+  // Node 20 lacks `JSON.rawJSON`, so a number's literal is written as a marked string, which then loses its quotes.
   const marker = randomUUID();
-  const text = JSON.stringify(root, (_key, value: unknown) => (Object.is(value, -0) ? marker : value));
-  return text.replaceAll(`"${marker}"`, '-0');
+
+  function replace(this: Fields, key: string, value: unknown): unknown {
+    const parentPath = paths.get(this);
+    const path = parentPath === undefined ? [] : [...parentPath, Array.isArray(this) ? Number(key) : key];
+    // `value` is what `toJSON` has returned, which is null for an invalid Date.
+    const given = value === null && types.isDate(this[key]) ? this[key] : value;
+    const loss = lossOf(given);
+    if (loss !== undefined) losses.push({ path, value: given, text: loss });
+    const form = jsonFormOf(value);
+    if (isObject(form)) paths.set(form, path);
+    const literal = exactLiteralOf(form);
+    return literal === undefined ? form : marker + literal;
+  }
+
+  const marked = JSON.stringify(root, replace) as string | undefined;
+  if (marked === undefined) throw new TypeError('its toJSON returns nothing');
+  return { text: marked.replaceAll(new RegExp(`"${marker}([^"]*)"`, 'g'), '$1'), losses, isUnusual: true };
+}
+
+/** Returns the literal for a number that `JSON.stringify` would refuse, or write so that another number is read. */
+function exactLiteralOf(value: unknown): string | undefined {
+  if (typeof value === 'bigint') return String(value);
+  if (Object.is(value, -0)) return '-0';
+  if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return undefined;
+  // Without an exponent, the digits of a rounded number would pass for an exact integer.
+  return bigintOf(String(value)) === undefined ? undefined : value.toExponential();
 }

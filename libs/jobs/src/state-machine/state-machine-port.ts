@@ -55,6 +55,10 @@ import type { Execution } from '../model/records/cluster/write-try.js';
 export interface WriteEffect {
   readonly execution: Execution;
   readonly reply: CommandReply;
+  /** The slot in which the cluster first remembered the write. */
+  readonly slot: number;
+  /** The jobs that the tries of a bulk action have changed so far. */
+  readonly changedJobIds: readonly string[];
 }
 
 /**

@@ -87,6 +87,7 @@ import type { ListedHandler } from '../model/records/workers/stopped-handler.js'
 import { awaitedHandler, handlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import { keyOf as keyOfWrite } from '../features/writes/apply-write.js';
+import { changedJobIdsOf } from '../features/writes/changed-jobs.js';
 import { keptJobsView } from '../features/deletion/kept-jobs-view.js';
 import { TransitionChecker } from '../life-cycle/transition-checker.js';
 import type { TransitionListener } from '../life-cycle/transition-checker.js';
@@ -403,8 +404,11 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   writeEffect(principal: string, idHash: string): WriteEffect | undefined {
-    const effect = this.state.writes.get(keyOfWrite(principal, idHash))?.effect;
-    return effect && { execution: effect.execution, reply: this.expand(effect.reply) };
+    const write = this.state.writes.get(keyOfWrite(principal, idHash));
+    if (write?.effect === undefined) return undefined;
+    const { execution, reply } = write.effect;
+    const changedJobIds = changedJobIdsOf(this.state.writes, write);
+    return { execution, reply: this.expand(reply), slot: write.slot, changedJobIds };
   }
 
   isStillStaged(jobId: JobId): boolean {

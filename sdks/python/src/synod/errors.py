@@ -103,6 +103,13 @@ class ConflictError(SynodError):
     code = "failedPrecondition"
 
 
+class OwnDuplicateError(ConflictError):
+    """A handler has submitted a job that was dropped as a duplicate of the handler's own job.
+
+    If the handler doesn't catch it, its job is not retried, because another try would be refused too.
+    """
+
+
 class DataLossError(SynodError):
     """The value store has lost or changed a value. `reason` is `VALUE_MISSING` or `VALUE_DAMAGED`."""
 

@@ -23,8 +23,8 @@ from synod.serialization import (
     InvalidResult,
     JsonCodec,
     encode_json,
-    large_integers_in,
     parse_result,
+    refuse_losses,
     warn_of,
 )
 
@@ -178,21 +178,20 @@ class HandlerDefinition(Generic[Payload, Result]):
             if has_default and not self._is_remote:
                 return b""
             payload = self._signature.payload_default
-        report = partial(self._report_payload, secret=secret)
+        report = partial(self._report_payload, payload, secret=secret)
         data = self._payload_codec.encode(payload, report)
-        if self._is_remote:
-            report(large_integers_in(data))
-        elif data and not self._signature.takes_payload:
+        if data and not self._is_remote and not self._signature.takes_payload:
             message = f"handler {self.name!r} doesn't get its payload: give the function a positional parameter for it"
             warn_once((self, "no parameter"), message)
         # An empty payload would stand for the parameter's default instead of None.
         return data or (b"null" if has_default else b"")
 
-    def _report_payload(self, differences: list[Difference], *, secret: bool) -> None:
-        for difference in differences:
-            # A handler in another language doesn't decode with these classes, so it may well get the right one.
-            if difference.kind == "mistaken_record" and not self._is_remote:
-                raise ValueError(difference.describe("payload"))
+    def _report_payload(self, payload: Any, differences: list[Difference], *, secret: bool) -> None:
+        if self._is_remote:
+            # A handler in another language doesn't decode with these classes, so only what the JSON lacks is lost.
+            JsonCodec[Any](Any).encode(payload, partial(refuse_losses, root="payload"))
+        else:
+            refuse_losses(differences, "payload")
         warn_of(differences, (self, "payload"), f"handler {self.name!r}: payload", hide_keys=secret)
 
     def _report_result(self, differences: list[Difference]) -> None:

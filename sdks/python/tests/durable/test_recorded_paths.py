@@ -115,12 +115,14 @@ def test_the_log_tells_of_a_step_that_a_cancellation_has_refused() -> None:
     assert "the step 'undo' was refused, because the job was cancelled" in log_of(book.job())
 
 
-def test_the_log_tells_of_a_submission_that_was_merged_into_its_own_job() -> None:
-    @synod.task(unique_key="subscription", on_duplicate="drop")
+def test_a_submission_that_is_merged_into_its_own_job_fails_that_job_without_a_retry() -> None:
+    @synod.task(unique_key="subscription", on_duplicate="drop", retry={"max_attempts": 3})
     def bill() -> None:
         bill.delay()
 
-    assert "no job was added" in log_of(bill.job())
+    with TestClient() as client:
+        job = client.wait(client.submit(bill.job()))
+    assert [attempt.error_type for attempt in job.attempts] == ["OwnDuplicateError"]
 
 
 def test_a_caller_that_has_only_failed_has_not_gone_on_without_its_child() -> None:

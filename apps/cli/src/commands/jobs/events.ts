@@ -1,4 +1,5 @@
 import type { JobEvent } from '@synod/client';
+import { writeJson } from '@synod/client/requests';
 import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples, words } from '../../flags/flags.js';
 import { paintState } from '../../output/colours.js';
@@ -82,7 +83,9 @@ function eventLine({ paint }: CliSession, event: JobEvent): string {
     ...(event.workerId === '' ? [] : [`worker ${event.workerId}`]),
     ...(state === undefined ? [] : [paintState(paint, state)]),
     ...(event.exitCode === undefined ? [] : [`exit ${event.exitCode}`]),
-    ...(event.published === undefined ? [] : [shortened(JSON.stringify(event.published), MAX_VALUE_CHARACTERS)]),
+    ...(event.published === undefined
+      ? []
+      : [shortened(writeJson(event.published, 'published').text, MAX_VALUE_CHARACTERS)]),
     ...(event.message === '' ? [] : [event.message]),
   ];
   return `${parts.join('  ')}\n`;

@@ -58,7 +58,8 @@ export function addTokenCommand(root: UsageCommand, session: CliSession): void {
     // An unset shell variable can make `--queue` empty, and an empty list would create a token for all queues. To
     // prevent that, send an empty queue name, which the cluster rejects.
     const queues = queue?.length === 0 ? [''] : queue;
-    await showOnce(session, await session.client.access.createToken({ role, name, queues, ttlMs: ttl }));
+    const request = { role, name, queues: queues ?? [], ttlMs: ttl ?? 0 };
+    await showOnce(session, await session.client.access.createToken(request));
   });
 
   const bootstrap = token

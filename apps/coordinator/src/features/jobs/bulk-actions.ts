@@ -7,7 +7,14 @@ import {
   retryJobsFromWire,
 } from '@synod/contracts';
 import type { Selection } from '@synod/contracts';
-import { estimateBytes, FINAL_JOB_STATES, lacksSecrets, matchesFilter, refusalToEndWait } from '@synod/jobs';
+import {
+  estimateBytes,
+  FINAL_JOB_STATES,
+  lacksSecrets,
+  matchesFilter,
+  parseJobId,
+  refusalToEndWait,
+} from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
 import { apiError, RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -15,16 +22,17 @@ import { BULK_MAX_JOBS } from '@synod/wire';
 import type { StatusDescription, WireBulkResultInput } from '@synod/wire';
 import { checkQueue, maySeeSpec } from '../../api/access/caller.js';
 import { SUBMIT_MANY } from '../../api/access/permissions.js';
-import { leaderWaitMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { RouteTools } from '../../api/rpc.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { History } from '../../kernel/history/history.js';
 import { MAX_HELD_BYTES } from '../../kernel/history/read-sizes.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
-import { cancelOfChild, changeOfChild } from '../workflows/index.js';
+import { cancelOfChild, changeOfChild, leadingJobId } from '../workflows/index.js';
+import { earlierEffectOf } from '../writes/index.js';
 import { BulkRetry } from './bulk-retry.js';
-import { deleteJob, refusalOfDeletion } from './delete-job.js';
+import { prepareDeletion, refusalOfDeletion } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
 import { withEmptySelectors } from './empty-selectors.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
@@ -141,12 +149,13 @@ export function bulkRpcs(modules: BulkModules) {
     retryJobs: {
       permission: SUBMIT_MANY,
       http: bulkRoute('/v1/jobs:retry', 'Retry many jobs'),
-      handler: unary((request, call) => {
+      handler: unary(async (request, call) => {
         const findParent: FindJob = async (jobId) => {
           const parent = await modules.findJob(jobId);
           return parent !== undefined && maySeeSpec(call, parent.spec) ? parent : undefined;
         };
         const bulkRetry = new BulkRetry(findParent, journalRetryModules(modules));
+        await bulkRetry.noteRetried(earlierEffectOf(call)?.changedJobIds ?? []);
         return act(modules, retryJobsFromWire(request), call, {
           states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
           defaultStates: ['failed', 'expired'],
@@ -214,7 +223,10 @@ export function bulkRpcs(modules: BulkModules) {
             const refusal = refusalOfDeletion(job, await ancestors.of(job));
             return refusal && reasonOf(modules, new CommandRefusedError(refusal));
           },
-          apply: async (_jobModules, job) => void (await deleteJob(modules, job, call)),
+          async apply({ propose }, job) {
+            expectReply(await propose(await prepareDeletion(modules, job)), 'jobDeleted');
+            return undefined;
+          },
         });
       }),
     },
@@ -236,6 +248,7 @@ async function act(
   if (byFilter && selection.dryRun) return { result: { jobIds: [...found.jobIds], skipped, ...rest } };
   const isReversed = byFilter && action.startsWithOldest === true;
   const chosen = isReversed ? found.jobIds.toReversed() : found.jobIds;
+  const changedEarlier = new Set(earlierEffectOf(call)?.changedJobIds);
   const jobIds: string[] = [];
   for (let at = 0; at < chosen.length;) {
     throwIfAborted(call);
@@ -244,11 +257,12 @@ async function act(
     const batch = chosen.slice(at, at + jobs.length);
     at += jobs.length;
     const outcomes = await Promise.all(
-      jobs.map((job) =>
-        actWithRepeats({ modules, call, wanted, action }, job, jobModules).catch((error: unknown) =>
-          isRecallUnanswered(error) ? error : reasonOf(modules, error),
-        ),
-      ),
+      batch.map(async (jobId, index) => {
+        if (changedEarlier.has(jobId)) return undefined;
+        return actWithRepeats({ modules, call, wanted, action }, jobId, jobs[index], jobModules).catch(
+          (error: unknown) => (isRecallUnanswered(error) ? error : reasonOf(modules, error)),
+        );
+      }),
     );
     for (const [index, jobId] of batch.entries()) {
       const outcome = outcomes[index];
@@ -325,14 +339,18 @@ async function find(
   action: Action,
   call: CallContext,
 ): Promise<Found> {
-  let jobIds: string[] = [];
+  // A later try keeps the selection of the earlier ones: their jobs may match no longer, and newer jobs don't belong to it.
+  const earlier = earlierEffectOf(call);
+  const changedEarlier = new Set(earlier?.changedJobIds);
+  const isNew = (jobId: string) => earlier !== undefined && (parseJobId(leadingJobId(jobId))?.slot ?? 0) > earlier.slot;
+  let jobIds = [...changedEarlier];
   const skipped: SkippedJob[] = [];
   const reservedMs = call.remainingMs * RESERVED_SHARE;
   // One job more than a call can handle shows that there are more.
   const isFarEnough = (jobId: string) => jobId <= (jobIds[BULK_MAX_JOBS] ?? '');
   const take = async (jobs: readonly JobRecord[]): Promise<void> => {
     for (const job of jobs) {
-      if (denialOf(job, action) !== undefined) continue;
+      if (changedEarlier.has(job.jobId) || isNew(job.jobId) || denialOf(job, action) !== undefined) continue;
       const reason = await action.refusal?.(job);
       if (reason === undefined) jobIds.push(job.jobId);
       else if (skipped.length < BULK_MAX_JOBS) skipped.push({ jobId: job.jobId, reason });
@@ -389,12 +407,14 @@ interface BulkCall {
  */
 async function actWithRepeats(
   { modules, call, wanted, action }: BulkCall,
+  jobId: string,
   job: JobRecord | undefined,
   jobModules: EndedJobModules,
 ): Promise<string | undefined> {
   for (let tries = 1; ; tries += 1) {
     try {
-      return await actOn(job, wanted, action, jobModules);
+      const { propose, findJob } = jobModules;
+      return await actOn(job, wanted, action, { propose: (command) => propose(command, jobId), findJob });
     } catch (error) {
       const isConflict = error instanceof CommandRefusedError && error.facts.code === 'revisionMismatch';
       const mayRepeat = isConflict

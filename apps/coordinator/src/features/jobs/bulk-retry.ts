@@ -24,6 +24,17 @@ export class BulkRetry {
     private readonly journals: JournalRetryModules,
   ) {}
 
+  /** Notes the jobs that earlier tries of the action have retried, so that their parents are not retried again. */
+  async noteRetried(jobIds: readonly JobId[]): Promise<void> {
+    for (const jobId of jobIds) {
+      let retriedId: JobId | undefined = jobId;
+      while (retriedId !== undefined && !this.parents.has(retriedId)) {
+        this.parents.set(retriedId, Promise.resolve(undefined));
+        retriedId = (await this.findParent(retriedId))?.part?.parent;
+      }
+    }
+  }
+
   async retry(modules: EndedJobModules, job: JobRecord): Outcome {
     const { part, state } = job;
     // The caller may already have compensated for the job's failure, or have called another job in its place.

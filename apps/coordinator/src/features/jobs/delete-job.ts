@@ -81,11 +81,6 @@ async function freeKeyOfPrunedJob(modules: DeleteModules, jobId: JobId, call: Ca
   await proposeDeletion(modules, command, call);
 }
 
-/** Deletes a job that the caller may see. Throws if the deletion is refused. */
-export async function deleteJob(modules: DeleteModules, job: JobRecord, call: CallContext): Promise<void> {
-  await proposeDeletion(modules, await prepareDeletion(modules, job), call);
-}
-
 async function proposeDeletion(modules: DeleteModules, command: DeleteJob, call: CallContext): Promise<void> {
   expectReply(await changingFor(modules, call).propose(command), 'jobDeleted');
 }

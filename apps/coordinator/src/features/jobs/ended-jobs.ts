@@ -30,7 +30,8 @@ import type { RpcContext } from '../../api/rpc-context.js';
 // history on disk. If the state doesn't know a job, these functions look for it in the history.
 
 export interface EndedJobModules {
-  readonly propose: (command: Command) => Promise<CommandReply>;
+  /** A bulk action also names the selected job that the command acts on. */
+  readonly propose: (command: Command, selectedJobId?: JobId) => Promise<CommandReply>;
   /** Looks up a job, either in the replicated state or in the on-disk history of finished jobs. */
   readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
 }
@@ -40,7 +41,8 @@ export function changingFor({ propose, findJob, view }: RpcContext, call: CallCo
   const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
   const lastDeletion = view.deletions.lastOrder;
   return {
-    propose: (command) => propose(withLastDeletion(command, lastDeletion), options, call),
+    propose: (command, selectedJobId) =>
+      propose(withLastDeletion(command, lastDeletion), selectedJobId ? { ...options, selectedJobId } : options, call),
     findJob: findJobFor(call, findJob),
   };
 }

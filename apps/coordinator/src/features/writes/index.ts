@@ -11,7 +11,13 @@ import { withWriteIdentities } from './write-handlers.js';
 
 export { stampOf } from './fence.js';
 export { submitOnce, withIdentityOfCall } from './submit-once.js';
-export { expectSeveralCommands, keyOfFirstAnswer, noteGeneratedKey, storeAnswer } from './write-call.js';
+export {
+  earlierEffectOf,
+  expectSeveralCommands,
+  keyOfFirstAnswer,
+  noteGeneratedKey,
+  storeAnswer,
+} from './write-call.js';
 export { WRITE_KINDS } from './write-kinds.js';
 export type { SubmissionTry } from './submit-once.js';
 

@@ -12,6 +12,8 @@ export interface WriteCall {
   write?: WriteTry | undefined;
   /** Set while the handler runs only to put together the answer of an earlier try. */
   readonly repeated?: WriteEffect;
+  /** Set if the call goes on where earlier tries of a bulk action have stopped. */
+  readonly resumed?: WriteEffect;
   hasProposed?: boolean;
   hasEffect?: boolean;
 }
@@ -42,7 +44,13 @@ export function proposeForWrites(propose: ProposeFor): ProposeFor {
       writeCall.hasProposed = true;
     }
     if (write === undefined) return propose(command, options, call);
-    const reply = await propose(command, { ...options, write }, call);
+    const { selectedJobId } = options;
+    const isRemembered = write.execution?.isResumable === true && selectedJobId !== undefined;
+    const reply = await propose(
+      command,
+      { ...options, write: isRemembered ? { ...write, selectedJobId } : write },
+      call,
+    );
     throwIfTryIsRefused(reply);
     writeCall.hasEffect ||= isEffect(reply);
     return reply;
@@ -78,6 +86,11 @@ export function storeAnswer(call: CallContext, answer: object): void {
 /** Declares that the write takes several commands, so that the first one's effect doesn't show how the write ended. */
 export function expectSeveralCommands(call: CallContext): void {
   amendExecution(call, { lacksAnswer: true });
+}
+
+/** Returns what earlier tries of a bulk action have done, if they have had an effect. */
+export function earlierEffectOf(call: CallContext): WriteEffect | undefined {
+  return writeCalls.get(call)?.resumed;
 }
 
 /** Lets a repeat of the write recognize a random key that the command stores, and that only this answer shows. */

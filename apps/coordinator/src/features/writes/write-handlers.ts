@@ -1,6 +1,6 @@
 import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
-import { mayBeRetry } from '@synod/jobs';
-import type { JobsView, WriteTry } from '@synod/jobs';
+import { mayBeRetry, RESUMED_BULK_LEVEL } from '@synod/jobs';
+import type { JobsView, WriteEffect, WriteTry } from '@synod/jobs';
 import { apiError, unary } from '@synod/rpc';
 import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { callerOf } from '../../api/access/caller.js';
@@ -49,10 +49,12 @@ function writeHandler(modules: WriteModules, rpc: RpcName, handle: UnaryHandler<
     await requireStamps(modules, call.remainingMs);
     const idHash = await runInSlices(keyedHash(id, rpc));
     const kind = kindOfRequest(rpc, request);
+    const isResumable = kind === 'bulk' && tryNumber !== undefined && modules.view.featureLevel >= RESUMED_BULK_LEVEL;
     const execution = {
       executionId: modules.nextExecutionId(),
       requestHash: await runInSlices(keyedHash(id, request)),
-      ...(kind === 'several' && { lacksAnswer: true as const }),
+      ...((kind === 'several' || kind === 'bulk') && { lacksAnswer: true as const }),
+      ...(isResumable && { isResumable }),
     };
     const write = { stamp, tryNumber, idHash, ...(kind !== 'resumable' && { execution }) };
     return answerTry(modules, { call, write, handle: async () => handle(request, call) });
@@ -61,6 +63,11 @@ function writeHandler(modules: WriteModules, rpc: RpcName, handle: UnaryHandler<
 
 async function answerTry(modules: WriteModules, current: Try): Promise<object> {
   const { call, write } = current;
+  if (write.execution?.isResumable && mayBeRetry(write)) {
+    await fenceEarlierTries(modules, call, write);
+    const effect = effectOf(modules, current);
+    if (effect?.execution.isResumable) return resume(current, effect);
+  }
   const hasEffectSoFar = () => effectOf(modules, current) !== undefined;
   if (hasEffectSoFar()) return answerAfterFence(modules, current, outcomeUnknown);
 
@@ -71,6 +78,13 @@ async function answerTry(modules: WriteModules, current: Try): Promise<object> {
   if (writeCall.hasEffect) return isFinal ? outcome : outcome.catch(hideRefusal);
   const needsFence = hasEffectSoFar() || (isFinal && mayBeRetry(write));
   return needsFence ? answerAfterFence(modules, current, () => outcome) : outcome;
+}
+
+/** Lets the handler go on where the earlier tries, which are fenced by now, have stopped. */
+function resume({ call, write, handle }: Try, resumed: WriteEffect): Promise<object> {
+  if (resumed.execution.requestHash !== write.execution?.requestHash) throw idReused();
+  setWriteCall(call, { write, resumed });
+  return handle().catch(failAfterEffect).catch(hideRefusal);
 }
 
 /** Answers with what an earlier try has done, or else with `ownOutcome`, which no earlier try can then contradict. */

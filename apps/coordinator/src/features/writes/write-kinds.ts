@@ -4,9 +4,11 @@ import type { RpcName } from '../../api/rpc.js';
  * How the tries of a write are kept apart.
  * - `single`: One command has the effect, and a repeat gets the first answer.
  * - `several`: The first try with an effect goes on alone, and a repeat is told that the outcome is unknown.
+ * - `bulk`: The cluster remembers the jobs that were changed, and a later try takes over. Below feature level 19, and if
+ *   the caller doesn't count its tries, this is `several`.
  * - `resumable`: A try skips the work that earlier tries have done, so a later try takes over from them.
  */
-export type WriteKind = 'single' | 'several' | 'resumable';
+export type WriteKind = 'single' | 'several' | 'bulk' | 'resumable';
 
 /** The writes that can have an identity, apart from submissions. A test lists the other writes, each with its reason. */
 export const WRITE_KINDS: Readonly<Partial<Record<RpcName, WriteKind>>> = {
@@ -17,10 +19,10 @@ export const WRITE_KINDS: Readonly<Partial<Record<RpcName, WriteKind>>> = {
   retryJob: 'single',
   sendMessage: 'single',
   signalJob: 'single',
-  cancelJobs: 'several',
-  changeJobs: 'several',
-  deleteJobs: 'several',
-  retryJobs: 'several',
+  cancelJobs: 'bulk',
+  changeJobs: 'bulk',
+  deleteJobs: 'bulk',
+  retryJobs: 'bulk',
 
   setQueue: 'single',
   pauseQueue: 'single',

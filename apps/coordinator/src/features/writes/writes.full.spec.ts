@@ -118,13 +118,42 @@ describe('the repeat of a write', () => {
     expect(repeat.text).not.toContain(webhook.key);
   });
 
-  it('of a bulk action is told that the answer is unknown, and leaves newer jobs alone', async () => {
-    await bench.submit({ ...JOB, queue: 'bulk' });
+  it('of a bulk action reports the jobs of its first try, and leaves newer jobs alone', async () => {
+    const older = await bench.submit({ ...JOB, queue: 'bulk' });
     const send = await begin(['POST', '/v1/jobs:cancel', { filter: { queue: 'bulk' } }]);
     await send(1);
     const newer = await bench.submit({ ...JOB, queue: 'bulk' });
-    expect(await send(2)).toMatchObject({ status: 410, json: { code: 'WRITE_ANSWER_UNKNOWN' } });
+    expect(await send(2)).toMatchObject({ status: 200, json: { jobIds: [older], skipped: [] } });
     expect(await succeed('GET', `/v1/jobs/${newer}`)).toMatchObject({ state: 'ready' });
+    const other = await send(3, ['POST', '/v1/jobs:cancel', { filter: { queue: 'other' } }]);
+    expect(other.json).toMatchObject({ code: 'WRITE_ID_REUSED' });
+  });
+
+  it('of a bulk retry leaves a job that has ended again, and retries the jobs that its first try has not changed', async () => {
+    const [first, second] = [await cancelledJob(), await bench.submit(JOB)];
+    const send = await begin([
+      'POST',
+      '/v1/jobs:retry',
+      { jobIds: [first, second], filter: { states: ['cancelled'] } },
+    ]);
+    expect((await send(1)).json).toMatchObject({ jobIds: [first] });
+    for (const jobId of [first, second]) await succeed('POST', `/v1/jobs/${jobId}:cancel`);
+    expect((await send(2)).json).toMatchObject({ jobIds: [first, second], skipped: [] });
+    expect(await succeed('GET', `/v1/jobs/${first}`)).toMatchObject({ state: 'cancelled' });
+    expect(await succeed('GET', `/v1/jobs/${second}`)).toMatchObject({ state: 'ready' });
+  });
+
+  it('of a bulk deletion reports the jobs that are gone', async () => {
+    const jobIds = [await cancelledJob()];
+    const send = await begin(['POST', '/v1/jobs:delete', { jobIds }]);
+    await send(1);
+    expect((await send(2)).json).toMatchObject({ jobIds, skipped: [] });
+  });
+
+  it('of a bulk action whose caller does not count its tries is told that the answer is unknown', async () => {
+    const send = await begin(['POST', '/v1/jobs:cancel', { jobIds: [await bench.submit(JOB)] }]);
+    await send();
+    expect(await send()).toMatchObject({ status: 410, json: { code: 'WRITE_ANSWER_UNKNOWN' } });
   });
 
   it('of a submission without an idempotency key gets the same job', async () => {

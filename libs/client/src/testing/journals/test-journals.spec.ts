@@ -208,7 +208,7 @@ it.each<[string, Run, string]>([
   ['two waits at once', ({ sleep }) => Promise.race([sleep('a', 1), sleep('b', 1)]), 'callAll'],
   ['a sleep without a duration', ({ sleep }) => sleep('a', NaN), 'milliseconds'],
   ['a misspelt option', ({ waitForSignal }) => waitForSignal('a', { timeout: 1 } as never), 'unknown option'],
-  ['a result that JSON cannot hold', ({ step }) => step('a', () => 1n), 'bigint'],
+  ['a result that JSON cannot hold', ({ step }) => step('a', () => Math.round), 'function'],
   ['a large result', ({ step }) => step('a', large(64 * 1024 * 1024)), 'more than 67108864'],
   [
     'a full journal',

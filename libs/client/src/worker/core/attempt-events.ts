@@ -151,7 +151,7 @@ function eventOf(
     labels: attempt.labels,
     payload: plainValueOf(attempt.payload),
     outcome,
-    result: types.isUint8Array(end.result) ? parseResult(Buffer.from(end.result).toString()).value : undefined,
+    result: types.isUint8Array(end.result) ? parseResult(Buffer.from(end.result).toString()) : undefined,
     error: isFailure ? error : undefined,
     errorType,
     message,

@@ -2,7 +2,7 @@ import type { WireJournalAnswer } from '@synod/wire';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
 import { areJobsTooLarge, detachSurplus, movableBytes } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
-import { fingerprintOf, inStoredOrder, matchJobs, type CallMatch } from './call-matching.js';
+import { fingerprintsOf, inStoredOrder, matchJobs, type CallMatch } from './call-matching.js';
 import type { StoredEntry } from './entry-names.js';
 import type { RunState } from './run-state.js';
 import type { WaitRunner } from './wait-runner.js';
@@ -34,7 +34,7 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
   run.checked(() => checkCalledJobs(name, jobs, stored?.entry));
   const isList = method === 'callAll';
   const { submitMiddleware, journalVersion, hasStore } = run.host;
-  const listed = jobs.map(fingerprintOf);
+  const listed = fingerprintsOf(jobs, stored?.entry.children ?? []);
   const match = matchJobs(listed, stored?.entry.children ?? []);
   if (match.newJobIndex !== undefined) {
     run.fail(

@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
+import { types } from 'node:util';
 import type { WireCalledJob } from '@synod/wire';
 import type { HandlerJob } from '../../types.js';
+import { plainFormOf } from '../../values/payload-copies.js';
 import { isPlainObject } from '../../values/plain.js';
 import { unlessThrown } from '../../values/text-of.js';
 import { plainValueOf } from '../handlers/plain-value.js';
@@ -18,10 +20,21 @@ export interface CallMatch {
 }
 
 /** Returns a hash of a job's handler and payload, followed by a hash of its options. */
-export function fingerprintOf({ handler, ...options }: HandlerJob): string {
+export function fingerprintOf({ handler, ...options }: HandlerJob, formOf = (payload: unknown) => payload): string {
   const { payload, json } = handler;
   const value = payload === undefined ? json : unlessThrown(() => plainValueOf(Buffer.from(payload)));
-  return hashOf([handler.handler, value]) + hashOf(options);
+  return hashOf([handler.handler, formOf(value)]) + hashOf(options);
+}
+
+/** Returns the jobs' fingerprints. A job that version 0.8 has recorded keeps the fingerprint that it got there. */
+export function fingerprintsOf(jobs: readonly HandlerJob[], stored: readonly WireCalledJob[]): string[] {
+  const recorded = new Set(stored.map(({ fingerprint }) => fingerprint));
+  return jobs.map((job) => {
+    const current = fingerprintOf(job);
+    if (recorded.size === 0 || recorded.has(current)) return current;
+    const earlier = fingerprintOf(job, plainFormOf);
+    return recorded.has(earlier) ? earlier : current;
+  });
 }
 
 function hashOf(value: unknown): string {
@@ -31,6 +44,8 @@ function hashOf(value: unknown): string {
 }
 
 function withSortedKeys(_key: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return `${value}n`;
+  if (types.isSet(value) || types.isMap(value)) return [...value];
   if (!isPlainObject(value)) return value;
   const keys = Object.keys(value).sort();
   return Object.fromEntries(keys.map((key) => [key, value[key]]));

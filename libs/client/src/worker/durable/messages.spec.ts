@@ -81,9 +81,17 @@ it.each([true, false])('restart gives each round its payload and new keys, with 
   expect(keys.size).toBe(3);
 });
 
-it('a handler that submits a duplicate of its own job is warned', async () => {
+it('a handler that submits only a duplicate of its own job fails, and is not retried', async () => {
+  const job = { ...keyed, onDuplicate: 'drop', retry: { maxAttempts: 3 } } as const;
+  const client = clientOf((): Promise<unknown> => client.submit(job));
+  const { attempts } = await client.wait((await client.submit(job)).jobId);
+  expect(attempts.map(({ message }) => message)).toEqual([expect.stringContaining('no job was added')]);
+});
+
+it('a handler that submits a duplicate of its own job among other jobs is warned', async () => {
   const job = { ...keyed, onDuplicate: 'drop' } as const;
-  const client = clientOf(({ step }): Promise<unknown> => step('next', () => client.submitMany([job])));
+  const other = { exec: { command: 'true' } };
+  const client = clientOf(({ step }): Promise<unknown> => step('next', () => client.submitMany([job, other])));
   await finish(client, job);
   expect(warnings).toEqual([expect.stringContaining('no job was added')]);
 });

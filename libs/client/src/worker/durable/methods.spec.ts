@@ -53,7 +53,7 @@ it('a test can give a defined handler its own durable methods, whose results hav
   const count = defineHandler<undefined, number>('count');
   const { run } = defineHandler('order').handler(({ step, call, callAll, waitForSignal }) => {
     const rich = () => ({ at: new Date(), tags: new Set([1]), items: [1, undefined], method: () => 1 });
-    type Stored = { at: string; tags: Record<string, never>; items: (number | null)[] };
+    type Stored = { at: string; tags: number[]; items: (number | null)[] };
     resolvesWith<Stored>()(step('rich', rich), true);
     resolvesWith<number | undefined>()(
       step('maybe', async (): Promise<number | undefined> => 1),

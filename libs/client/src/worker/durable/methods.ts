@@ -1,3 +1,4 @@
+import type { AsJson } from '../../values/as-json.js';
 import type { RetryPolicy } from '../../generated/api-types.js';
 import type { HandlerJob } from '../../types.js';
 
@@ -41,33 +42,6 @@ export interface SignalWaitOptions {
   /** The question to show to the person who gives the signal. At most 1,000 characters. */
   readonly prompt?: string | undefined;
 }
-
-type NotInJson = symbol | ((...parameters: never[]) => unknown);
-
-/** The type of a value after it was written as JSON and read again. For example, a `Date` becomes a string. */
-export type AsJson<Value> = unknown extends Value
-  ? Value
-  : Value extends string | number | boolean | null | undefined | void
-    ? Value
-    : Value extends { toJSON(): infer Json }
-      ? AsJson<Json>
-      : Value extends bigint | NotInJson
-        ? never
-        : Value extends ReadonlyMap<unknown, unknown> | ReadonlySet<unknown> | RegExp
-          ? Record<string, never>
-          : Value extends readonly unknown[]
-            ? { [Index in keyof Value]: ItemAsJson<Value[Index]> }
-            : { [Key in keyof Value as KeyInJson<Key, Value[Key]>]: AsJson<Value[Key]> };
-
-type ItemAsJson<Item> = unknown extends Item ? Item : Item extends undefined | void | NotInJson ? null : AsJson<Item>;
-
-type KeyInJson<Key, Field> = Key extends symbol
-  ? never
-  : unknown extends Field
-    ? Key
-    : [Field] extends [NotInJson]
-      ? never
-      : Key;
 
 /** The results of a list of jobs, in the same order. */
 export type CallResults<Jobs extends readonly HandlerJob[]> = {

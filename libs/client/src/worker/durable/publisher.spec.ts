@@ -125,7 +125,7 @@ it('a clean-up that throws its cancellation again sends its last value, and none
 
 it.each([
   ['undefined', undefined, 'JSON'],
-  ['a bigint', { total: 1n }, 'bigint'],
+  ['a function', Math.round, 'function'],
   ['more than 16 KiB', 'é'.repeat(8_192), '16386 bytes'],
 ])('publishing %s throws at the call, and keeps the value before', async (_what, value, message) => {
   const bench = new Bench(({ publish }) => {

@@ -1,7 +1,7 @@
 import { PUBLISHED_MAX_BYTES } from '@synod/wire';
 import type { WireJournalAnswer } from '@synod/wire';
 import { invalid } from '../../convert/checks.js';
-import { jsonText } from '../../values/write-json.js';
+import { outputText } from '../../values/write-json.js';
 import type { DurableHost } from './host.js';
 
 /** How long a value waits for another write that it can travel with. */
@@ -37,7 +37,7 @@ export class Publisher {
   publish(given: unknown): void {
     const { handlerName, hasSecretPayload } = this.host;
     const place = { name: 'value', owner: `publish in the handler ${handlerName}`, isSecret: hasSecretPayload };
-    const value = jsonText(given, place, 'the published value');
+    const value = outputText(given, place, 'the published value');
     const bytes = Buffer.byteLength(value);
     if (bytes > PUBLISHED_MAX_BYTES) {
       throw invalid('the published value', `has ${bytes} bytes, more than ${PUBLISHED_MAX_BYTES}: publish a summary`);

@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import { JOURNAL_VALUE_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
-import { placeInHandler } from '../../values/field-warnings.js';
-import { jsonText, warnOfChanges, writeJson, type WrittenJson } from '../../values/write-json.js';
+import { parseJson } from '../../values/read-json.js';
+import { inputText, warnOfLosses, writeJson, type WrittenJson } from '../../values/write-json.js';
 import { sizeProblem } from '../stored-values/too-large.js';
 import { DurableStepError } from './errors.js';
 
@@ -14,7 +14,7 @@ export interface StepOwner {
 }
 
 /**
- * Encodes a step's result as JSON, and warns of the fields that JSON changes. `undefined` becomes an empty text.
+ * Encodes a step's result as JSON, and warns of the fields that lose content. `undefined` becomes an empty text.
  * @throws DurableStepError if JSON can't hold the value, or if it is too large
  */
 export function encodeStepValue(
@@ -23,17 +23,17 @@ export function encodeStepValue(
   { handlerName, hasSecretPayload, hasStore }: StepOwner,
 ): string {
   if (value === undefined) return '';
-  const { text, changes } = writeResult(name, value, hasSecretPayload);
+  const { text, losses } = writeResult(name, value, hasSecretPayload);
   // The warning doesn't name the step, because a loop over many steps would then warn for each of them.
   const place = { name: 'result', owner: `a step of the handler ${handlerName}`, isSecret: hasSecretPayload };
-  warnOfChanges(place, changes);
+  warnOfLosses(place, losses);
   const tooLarge = sizeProblem(Buffer.byteLength(text), JOURNAL_VALUE_MAX_BYTES, hasStore);
   if (tooLarge === undefined) return text;
   throw new DurableStepError(`the result of the step "${name}" ${tooLarge}`);
 }
 
 export function decodeValue(text: string): unknown {
-  return text === '' ? undefined : JSON.parse(text);
+  return text === '' ? undefined : parseJson(text);
 }
 
 function writeResult(name: string, value: unknown, isSecret: boolean): WrittenJson {
@@ -59,13 +59,10 @@ export function encodeRestartPayload(payload: unknown, owner: StepOwner): Uint8A
   throw new DurableStepError(`the payload of restart ${tooLarge}`);
 }
 
-function writePayload(payload: unknown, { handlerName, hasSecretPayload }: StepOwner): string {
+function writePayload(payload: unknown, { hasSecretPayload }: StepOwner): string {
   try {
-    return hasSecretPayload
-      ? writeJson(payload, 'payload').text
-      : jsonText(payload, placeInHandler('payload', handlerName));
+    return inputText(payload, 'payload', hasSecretPayload);
   } catch (error) {
-    const problem = hasSecretPayload ? "payload can't be written as JSON" : (error as Error).message;
-    throw new DurableStepError(`the job can't restart, because its ${problem}`);
+    throw new DurableStepError(`the job can't restart, because its ${(error as Error).message}`);
   }
 }

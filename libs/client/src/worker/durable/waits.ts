@@ -205,7 +205,7 @@ export function outcomeOf({ jobId, state, result, error }: WireCalledJob): CallO
   return {
     jobId,
     state: FINAL_STATES[state] ?? 'failed',
-    result: error ? undefined : parseResult(Buffer.from(result).toString()).value,
+    result: error ? undefined : parseResult(Buffer.from(result).toString()),
     error: error ? { type: error.type, message: error.message } : undefined,
   };
 }

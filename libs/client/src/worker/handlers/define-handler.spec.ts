@@ -116,13 +116,13 @@ describe('a secret payload', () => {
     ]);
   });
 
-  it('the sender’s errors and warnings quote no part of a secret payload', () => {
-    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  it('the sender’s errors quote no part of a secret payload', () => {
     const limits = defineHandler('limits', { payload: z.record(z.string(), z.number()), secretPayload: true });
-    expect(() => limits.job({ hunter2: NaN })).toThrow(/is not what limits takes: the details are hidden/);
-    expect(() => limits.job({ hunter2: 1n as never })).toThrow(/can't be written as JSON\W*$/);
-    specToWire({ handler: { handler: 'untyped', json: { hunter2: NaN }, secretPayload: true } });
-    expect(emitWarning).toHaveBeenCalledTimes(2);
-    expect(JSON.stringify(emitWarning.mock.calls)).not.toContain('hunter2');
+    expect(() => limits.job({ hunter2: 'a' as never })).toThrow(/is not what limits takes: the details are hidden/);
+    const cycle: Record<string, unknown> = {};
+    cycle['hunter2'] = cycle;
+    expect(() => limits.job(cycle as never)).toThrow(/can't be written as JSON\W*$/);
+    const handler = { handler: 'untyped', json: { hunter2: NaN }, secretPayload: true };
+    expect(() => specToWire({ handler })).toThrow(/^handler\.json has a part that is NaN/);
   });
 });

@@ -3,9 +3,11 @@ import type { Writable } from '../../convert/spec.js';
 import type { JobOptions } from '../../generated/api-types.js';
 import { mergedOptions, snapshotOf } from '../../submit/job-options.js';
 import type { HandlerJob } from '../../types.js';
+import type { AsJson } from '../../values/as-json.js';
 import { placeInHandler, type Place } from '../../values/field-warnings.js';
-import { warnOfDroppedFields, warnOfLastingChanges } from '../../values/schema-losses.js';
-import { jsonText, warnOfChanges, writeJson } from '../../values/write-json.js';
+import { copyOfPayload } from '../../values/payload-copies.js';
+import { droppedFields, lastingLosses, warnOfDroppedFields } from '../../values/schema-losses.js';
+import { outputText, refuseLosses, writeJson } from '../../values/write-json.js';
 import type { Handler, NamedHandler, RetryMethods, TryCounts } from './context.js';
 import type { DurableMethods, LoopMethods, StateMethods } from '../durable/methods.js';
 import type { RaceMethods } from '../durable/race-methods.js';
@@ -36,13 +38,13 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
    * Creates the spec of a job that calls this handler with `payload`. Use it wherever a job spec is expected, such as
    * in `client.submit` or a schedule. `options` override the options given to `defineHandler`, unless they are
    * undefined. The job holds copies of the payload and the options, so the caller can reuse its objects.
-   * @throws SynodClientError `invalidArgument` if the payload can't be written as JSON, or doesn't match the schema
+   * @throws SynodClientError `invalidArgument` if the payload would lose content, or doesn't match the schema
    */
   job(
     ...given: undefined extends Input
       ? [payload?: Input, options?: HandlerJobOptions]
       : [payload: Input, options?: HandlerJobOptions]
-  ): HandlerJob<Result>;
+  ): HandlerJob<AsJson<Result>>;
   /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
   handler(
     run: (
@@ -67,9 +69,19 @@ const ANY: PayloadSchema<never, never> = {
 /**
  * Defines a handler for both producers and workers. Put the definition in a module that both import. The payload and
  * the result are sent as JSON. Their types are inferred from schemas, or can be given explicitly:
- * `defineHandler<{ to: string }, { sentTo: string }>('welcome')`.
+ * `defineHandler<{ to: string }, { sentTo: string }>('welcome')`. Without a schema, the handler gets the payload in
+ * its JSON form, in which a `Date` is a string.
  */
 export function defineHandler<Payload = unknown, Result = unknown, Input = Payload>(
+  name: string,
+  options?: HandlerOptions<Payload, Result, Input> & { readonly payload?: undefined },
+): HandlerDefinition<AsJson<Payload>, Result, Input>;
+/** Defines a handler that gets the output of its payload's schema. */
+export function defineHandler<Payload = unknown, Result = unknown, Input = Payload>(
+  name: string,
+  options?: HandlerOptions<Payload, Result, Input>,
+): HandlerDefinition<Payload, Result, Input>;
+export function defineHandler<Payload, Result, Input>(
   name: string,
   { payload: schema = ANY, result: resultSchema = ANY, ...given }: HandlerOptions<Payload, Result, Input> = {},
 ): HandlerDefinition<Payload, Result, Input> {
@@ -107,37 +119,29 @@ export function returnsJson(handler: Handler): boolean {
 }
 
 /**
- * Returns a copy of the payload as the worker will receive it, and warns if the handler won't get what was given. The
- * schema validates that form too. If the schema validates asynchronously, only the worker refuses an invalid payload.
- * Errors and warnings quote no part of a secret payload.
+ * Returns a copy of the payload as the worker will receive it, and throws if the handler would miss any of its content.
+ * The schema validates that form too. If the schema validates asynchronously, only the worker refuses an invalid
+ * payload. Errors quote no part of a secret payload.
  */
 function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: unknown, isSecret = false): unknown {
-  const place = placeInHandler('payload', name, isSecret);
-  const { text, changes } =
-    payload === undefined ? { text: undefined, changes: [] } : writeJson(payload, 'payload', isSecret);
-  if (schema === ANY) {
-    warnOfChanges(place, changes);
-    return parsePayload(text);
-  }
-  // The schema gets a copy of its own, because it may change its input.
-  const input = parsePayload(text);
-  const checked = whenResolved(schema['~standard'].validate(input), (validation) => {
-    if (validation.issues !== undefined) {
-      // A change, such as a Set that became {}, is the likely reason.
-      warnOfChanges(place, changes);
+  const written = payload === undefined ? undefined : writeJson(payload, 'payload', isSecret);
+  let losses = written?.losses ?? [];
+  if (schema !== ANY) {
+    // The schema gets a copy of its own, because it may change its input.
+    const input = written && copyOfPayload(payload, written);
+    const validation = schema['~standard'].validate(input);
+    if (isPromiseLike(validation)) {
+      validation.then(undefined, () => undefined);
+    } else if (validation.issues === undefined) {
+      const validated = { schema, input, output: validation.value };
+      losses = [...lastingLosses(payload, losses, validated), ...droppedFields(validated)];
+    } else if (losses.length === 0) {
       const details = isSecret ? 'the details are hidden, because it is secret' : issuesText(validation.issues);
       throw invalid('payload', `is not what ${name} takes: ${details}`);
     }
-    const validated = { schema, input, output: validation.value };
-    warnOfLastingChanges(place, payload, changes, validated);
-    warnOfDroppedFields(place, validated);
-  });
-  if (isPromiseLike(checked)) checked.then(undefined, () => undefined);
-  return parsePayload(text);
-}
-
-function parsePayload(text: string | undefined): unknown {
-  return text === undefined ? undefined : JSON.parse(text);
+  }
+  refuseLosses(losses, 'payload', isSecret);
+  return written && copyOfPayload(payload, written);
 }
 
 /** Validates a result, and encodes it as JSON. Strings are encoded too, so that the caller gets the same value back. */
@@ -157,7 +161,7 @@ function checkedResult(name: string, schema: PayloadSchema<unknown>, result: unk
 
 function encodeResult(result: unknown, place: Place): Uint8Array {
   try {
-    return Buffer.from(jsonText(result, place));
+    return Buffer.from(outputText(result, place));
   } catch (error) {
     throw invalidResult((error as Error).message);
   }

@@ -1,19 +1,13 @@
 import { maskedResultError, parseResult } from '../../jobs/job-result.js';
-import { warnOfRoundedNumbers } from '../../values/rounded-numbers.js';
 
-/** Parses the results of earlier steps. A result with rounded numbers causes a warning only if the handler reads it. */
+/** Parses the results of earlier steps. */
 export function parseEarlierResults(texts: Readonly<Record<string, string>>): Readonly<Record<string, unknown>> {
-  const results: Record<string, unknown> = {};
-  for (const [step, text] of Object.entries(texts)) {
-    const { value, rounded } = parseResult(text);
-    const get = () => {
-      warnOfRoundedNumbers({ name: 'result', owner: `the step ${step}` }, rounded, 'context.resultTexts');
-      return value;
-    };
-    const access = rounded.length === 0 ? { value, writable: true } : { get };
-    Object.defineProperty(results, step, { enumerable: true, configurable: true, ...access });
-  }
-  return results;
+  return Object.fromEntries(
+    Object.entries(texts).map(([step, text]) => [
+      step,
+      parseResult(text, { name: 'result', owner: `the step ${step}` }),
+    ]),
+  );
 }
 
 /** Adds the steps whose results the cluster has withheld. Reading one throws, so that it doesn't pass for a skipped step. */

@@ -5,7 +5,9 @@
 // and again without its escapes. The time of a search depends only on the length of the text.
 import { MASKED_VALUE_MIN_BYTES, PROGRESS_VALUE_MAX_BYTES } from '@synod/wire';
 import { isObject } from '../../values/plain.js';
+import { parseJson } from '../../values/read-json.js';
 import { unlessThrown } from '../../values/text-of.js';
+import { writeJson } from '../../values/write-json.js';
 
 const MASK = '[synod:secret]';
 /** `JSON.parse` quotes this many characters of an invalid text. */
@@ -46,7 +48,7 @@ export class SecretMask {
 
   /** Masks inside a JSON text, so that it stays valid and within the limit for a progress value. */
   applyToProgressValue(json: string): string {
-    const masked = JSON.stringify(this.applyToJson(JSON.parse(json)));
+    const masked = writeJson(this.applyToJson(parseJson(json)), 'progress').text;
     return Buffer.byteLength(masked) <= PROGRESS_VALUE_MAX_BYTES ? masked : JSON.stringify(MASK);
   }
 
@@ -55,7 +57,7 @@ export class SecretMask {
     if (isObject(value)) {
       return Object.fromEntries(Object.entries(value).map(([key, item]) => [this.apply(key), this.applyToJson(item)]));
     }
-    if (typeof value !== 'string' && typeof value !== 'number') return value;
+    if (typeof value === 'boolean' || value === null) return value;
     const masked = this.apply(String(value));
     return masked.includes(MASK) ? masked : value;
   }
@@ -105,19 +107,15 @@ function piecesOf(payload: Uint8Array): Pieces {
 
 /** Yields the strings and numbers, also those of a string that holds JSON. */
 function* valuesOf(payload: string): Generator<string> {
-  // Parsing rounds a long number, so its digits are taken from the text.
+  // Parsing may round a long number, so its digits are taken from the text.
   yield* payload.match(/\d{16,}/g) ?? [];
-  const parsed = parseJson(payload);
+  const parsed = unlessThrown(() => parseJson(payload));
   const values: unknown[] = [parsed === undefined ? payload : parsed];
   for (const value of values) {
     if (isObject(value)) for (const inner of Object.values(value)) values.push(inner);
     if (typeof value === 'string' || typeof value === 'number') yield String(value);
-    if (typeof value === 'string' && /^[{[]/.test(value)) values.push(parseJson(value));
+    if (typeof value === 'string' && /^[{[]/.test(value)) values.push(unlessThrown(() => parseJson(value)));
   }
-}
-
-function parseJson(text: string): unknown {
-  return unlessThrown((): unknown => JSON.parse(text));
 }
 
 /** Returns the unescaped bytes, and the position in `bytes` of each of them. */

@@ -1,5 +1,5 @@
-import { placeInHandler } from '../../values/field-warnings.js';
-import { roundedNumbersIn, warnOfRoundedNumbers } from '../../values/rounded-numbers.js';
+import { placeInHandler, type Place } from '../../values/field-warnings.js';
+import { parseJson } from '../../values/read-json.js';
 import { missingFields, warnOfDroppedFields, type Validated } from '../../values/schema-losses.js';
 import {
   contextOf,
@@ -18,7 +18,7 @@ import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js
 export interface TypedContext<Payload> extends Omit<HandlerContext, 'payload'> {
   readonly payload: Payload;
   /**
-   * The payload's JSON text, exactly as it was sent. Read it for numbers with more digits than JavaScript holds. Workers
+   * The payload's JSON text, exactly as it was sent. Read it for fractions with more digits than JavaScript holds. Workers
    * always set it. It is optional only so that a test can build a context without it.
    */
   readonly payloadText?: string;
@@ -30,6 +30,7 @@ export const INVALID_PAYLOAD = 'InvalidPayload';
 /** Keys can be data, so a handler stops looking for dropped fields after this many. */
 const MAX_CHECKED_FIELDS = 100;
 
+const PAYLOAD: Place = { name: 'payload', owner: 'a job' };
 const decoder = new TextDecoder('utf-8', { fatal: true });
 const typedHandlers = new WeakSet<Handler>();
 
@@ -88,21 +89,10 @@ function readPayload(context: HandlerContext): { readonly payloadText: string; r
   if (payload.length === 0) return { payloadText: '', value: undefined };
   try {
     const payloadText = decoder.decode(payload);
-    const value: unknown = JSON.parse(payloadText);
-    warnIfRounded(context, payloadText);
-    return { payloadText, value };
+    return { payloadText, value: parseJson(payloadText, PAYLOAD) };
   } catch (error) {
     throw invalidPayload(context, 'is no JSON', error instanceof Error ? error.message : String(error));
   }
-}
-
-function warnIfRounded(context: HandlerContext, payloadText: string): void {
-  const rounded = roundedNumbersIn(payloadText);
-  if (rounded.length === 0) return;
-  const { handler = '', secretPayload = false } = taskOf(context);
-  // The keys of a secret payload are secret too.
-  const place = placeInHandler(secretPayload ? 'a number in the secret payload' : 'payload', handler);
-  warnOfRoundedNumbers(place, secretPayload ? [[]] : rounded, 'context.payloadText');
 }
 
 /** Returns the handler task of the context's job. A context that a test has built may have no spec. */

@@ -1,6 +1,6 @@
 import type { Command } from '../../model/commands/commands.js';
 import type { WriteTry } from '../../model/records/cluster/write-try.js';
-import { WRITE_IDENTITIES_LEVEL } from '../../model/records/feature-levels.js';
+import { RESUMED_BULK_LEVEL, WRITE_IDENTITIES_LEVEL } from '../../model/records/feature-levels.js';
 import { GENERATED_KEY_LIFETIME_MS } from '../../model/records/jobs/idempotency-key.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
@@ -199,5 +199,46 @@ describe('a submission with a stamp', () => {
     expect(driver.send(submission('a'), write(1))).toEqual(SUPERSEDED);
     expect(driver.send(submission('a'), driver.beginSubmission()(1))).toMatchObject(ACCEPTED);
     expect(driver.send(fence, write(3))).toEqual({ type: 'writeFenced', tookEffect: true });
+  });
+});
+
+describe('a resumable write', () => {
+  function beginBulk(driver: WriteDriver) {
+    const stamp = driver.machine.appliedSlot;
+    return (tryNumber: number, selectedJobId: string, executionId = `try ${tryNumber}`): WriteTry => {
+      const execution = { executionId, requestHash: '', isResumable: true } as const;
+      return { stamp, tryNumber, idHash: 'bulk', execution, selectedJobId };
+    };
+  }
+
+  it('is taken over by a later try, which fences the earlier one', () => {
+    const driver = new WriteDriver({}, RESUMED_BULK_LEVEL);
+    const bulk = beginBulk(driver);
+    driver.send(PAUSE, bulk(1, 'a'));
+    expect(driver.send(PAUSE, bulk(1, 'b', 'a copy of the first try'))).toEqual(SUPERSEDED);
+    driver.send(FENCE, bulk(2, 'b'));
+    expect(driver.send(PAUSE, bulk(1, 'b'))).toEqual(SUPERSEDED);
+    expect(driver.send(PAUSE, bulk(2, 'c'))).toMatchObject(CHANGED);
+    expect(driver.machine.writeEffect('alice', 'bulk')?.changedJobIds).toEqual(['a', 'c']);
+  });
+
+  it('remembers the changed jobs of several pages in order', () => {
+    const driver = new WriteDriver({}, RESUMED_BULK_LEVEL);
+    const bulk = beginBulk(driver);
+    const jobIds = Array.from({ length: 201 }, (_, index) => `job ${index}`);
+    for (const jobId of jobIds) driver.send(PAUSE, bulk(1, jobId));
+    expect(driver.machine.writeEffect('alice', 'bulk')?.changedJobIds).toEqual(jobIds);
+  });
+
+  it('has expired once the cluster has no room for its jobs', () => {
+    const driver = new WriteDriver({ maxWriteAnswerUnits: 3 }, RESUMED_BULK_LEVEL);
+    const bulk = beginBulk(driver);
+    driver.send(PAUSE, bulk(1, 'a long id'));
+    expect(driver.send(FENCE, bulk(2, 'b'))).toEqual(EXPIRED);
+  });
+
+  it('is refused below its feature level', () => {
+    const driver = new WriteDriver();
+    expect(driver.send(PAUSE, beginBulk(driver)(1, 'a'))).toMatchObject({ refusal: { code: 'featureLevelTooLow' } });
   });
 });

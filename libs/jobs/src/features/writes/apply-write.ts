@@ -7,8 +7,9 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { mayBeRetry } from '../../model/records/cluster/write-try.js';
 import type { SubmissionKey, WriteTry } from '../../model/records/cluster/write-try.js';
-import { WRITE_IDENTITIES_LEVEL } from '../../model/records/feature-levels.js';
+import { RESUMED_BULK_LEVEL, WRITE_IDENTITIES_LEVEL } from '../../model/records/feature-levels.js';
 import type { RememberedWrite } from '../../model/tables/write-table.js';
+import { pageWithJob } from './changed-jobs.js';
 
 const SUPERSEDED = refused({ code: 'writeSuperseded' });
 const EXPIRED = refused({ code: 'writeExpired' });
@@ -22,9 +23,9 @@ export function applyWrite(
   apply: () => StoredReply,
 ): StoredReply {
   const level = state.featureLevel;
-  if (level < WRITE_IDENTITIES_LEVEL)
-    return refused({ code: 'featureLevelTooLow', needed: WRITE_IDENTITIES_LEVEL, level });
   const { stamp, tryNumber = 0, execution } = write;
+  const needed = execution?.isResumable ? RESUMED_BULK_LEVEL : WRITE_IDENTITIES_LEVEL;
+  if (level < needed) return refused({ code: 'featureLevelTooLow', needed, level });
   const key =
     write.idHash === undefined ? keyOfSubmission(state, principal, stamp, body) : keyOf(principal, write.idHash);
   const known = state.writes.get(key);
@@ -41,12 +42,16 @@ export function applyWrite(
   const fences = mayBeRetry(write) && reply.type !== 'refused';
   if (isExpired || !(hasEffect || fences)) return reply;
   const before = known ?? { order: state.writes.lastOrder + 1, key, slot, lowestTry: 0, tookEffect: false };
-  remember(state, {
+  const changedJobId = hasEffect ? changedJobIdOf(write, reply) : undefined;
+  state.writes.set({
     ...before,
     lowestTry: Math.max(before.lowestTry, tryNumber),
     tookEffect: before.tookEffect || hasEffect,
     ...(hasEffect && execution && known?.effect === undefined && { effect: { execution, reply } }),
+    ...(changedJobId !== undefined && { changedJobs: (before.changedJobs ?? 0) + 1 }),
   });
+  if (changedJobId !== undefined) state.writes.set(pageWithJob(state.writes, before, changedJobId));
+  forgetOldestWrites(state);
   return reply;
 }
 
@@ -71,8 +76,19 @@ export function submissionKeyOf({ idempotencyKey, idempotencyKeyLifetimeMs, spec
 }
 
 function isSuperseded({ effect, lowestTry }: RememberedWrite, write: WriteTry, body: Command): boolean {
-  if (effect === undefined) return (write.tryNumber ?? 0) < lowestTry;
-  return body.type !== 'fenceWrite' && effect.execution.executionId !== write.execution?.executionId;
+  const isFenced = (write.tryNumber ?? 0) < lowestTry;
+  if (effect === undefined) return isFenced;
+  if (body.type === 'fenceWrite') return false;
+  const isOwner = effect.execution.executionId === write.execution?.executionId;
+  if (!effect.execution.isResumable) return !isOwner;
+  const takesOver = write.execution?.isResumable === true && mayBeRetry(write);
+  return isFenced || !(isOwner || takesOver);
+}
+
+/** Returns the job that a command of a bulk action has changed, if any. */
+function changedJobIdOf({ execution, selectedJobId }: WriteTry, reply: StoredReply): string | undefined {
+  const hadEnded = reply.type === 'jobCancelled' && reply.alreadyFinal;
+  return execution?.isResumable && !hadEnded ? selectedJobId : undefined;
 }
 
 /** Whether an earlier try may have stored an idempotency key that this command relies on, and that is gone. */
@@ -104,8 +120,7 @@ export function isEffect(reply: StoredReply | CommandReply): boolean {
   return reply.type !== 'refused' && reply.type !== 'writeFenced';
 }
 
-function remember({ writes, stampFloors, options }: JobsState, write: RememberedWrite): void {
-  writes.set(write);
+function forgetOldestWrites({ writes, stampFloors, options }: JobsState): void {
   // Evicting the largest user first would raise the floor to a recent slot, and refuse the writes of all users.
   while (writes.size > options.maxWrites || writes.answerLength > options.maxWriteAnswerUnits) {
     const oldest = writes.oldest as RememberedWrite;

@@ -238,6 +238,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a backfill is accepted or refused whole, and a trigger without room is refused',
       'missed runs wait as backfilled runs do',
       'older code starts no step of a job that has just taken a patch',
+      'a resent bulk action goes on where its earlier try stopped',
       'a submission is not merged into a job of another handler',
       'a near miss of an unquoted value fails a condition, and an empty result equals ""',
     ],
@@ -537,6 +538,9 @@ export const EXIT_STATUS_PATHS_LEVEL = 19;
 
 /** The feature level from which a backfill is accepted or refused whole, and a trigger without room is refused. */
 export const WHOLE_BACKFILLS_LEVEL = 19;
+
+/** The feature level from which the cluster remembers the jobs that a bulk action has changed, for its later tries. */
+export const RESUMED_BULK_LEVEL = 19;
 
 /** The feature level from which the catch-up policies `all` and `window` lose no missed time to the overlap policy. */
 export const MISSED_RUNS_LEVEL = 19;

@@ -1,4 +1,4 @@
-import { count, flag, optional, text } from '../../record-declarations/cells.js';
+import { added, count, flag, optional, text, texts } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { storedReply } from '../commands/replies.js';
@@ -17,6 +17,10 @@ export const rememberedWrite = record({
   tookEffect: flag,
   /** Unless the write is resumable, the execution that has had an effect, and the reply to its first such command. */
   effect: optional(record({ execution, reply: storedReply })),
+  /** How many jobs a bulk action has changed. */
+  changedJobs: added(count, 'changedJobs'),
+  /** Set in a row that is a page of those jobs' ids. */
+  jobIds: added(texts, 'jobIds'),
 });
 export type RememberedWrite = ValueOf<typeof rememberedWrite>;
 
@@ -55,5 +59,5 @@ export class WriteTable extends KeyedRows<string, RememberedWrite> {
 }
 
 function answerLengthOf(write: RememberedWrite | undefined): number {
-  return write?.effect?.execution.answer?.length ?? 0;
+  return write?.effect?.execution.answer?.length ?? write?.jobIds?.join('').length ?? 0;
 }

@@ -1,6 +1,5 @@
 """Checks which jobs a bulk action selects, so that an unset variable never selects more than its caller meant."""
 
-import math
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -10,21 +9,27 @@ from synod.client._schema import FIELDS
 from synod.errors import InvalidArgumentError
 
 OMITTED: Any = ...
-"""The default of `job_ids`, which tells ids that were left out from a variable that is None."""
+"""The default of an argument such as `job_ids`, which tells one that was left out from a variable that is None."""
 
 _SWITCHES = ("child_jobs", "awaiting_signal", "needs_attention")
 """For these fields of a filter, None means False."""
 
 
 def bulk_action(
-    action: str, job_ids: Iterable[str] | None, conditions: Mapping[str, object], **fields: object
+    action: str,
+    job_ids: Iterable[str] | None,
+    conditions: Mapping[str, object],
+    deadline_seconds: float,
+    **fields: object,
 ) -> Request:
     """Create the request that applies an action, such as `cancel`, to many jobs.
 
-    A try never times out before the call does, because the cluster keeps no answer for a repeat.
+    A try gets half of the call's time, because a search can be slow, and a new try would start it from the beginning.
     """
     body = {**_encode_selection(job_ids, conditions), **fields}
-    return Request("POST", f"/v1/jobs:{action}", body, min_try_seconds=math.inf, is_dry_run=bool(fields.get("dryRun")))
+    return Request(
+        "POST", f"/v1/jobs:{action}", body, min_try_seconds=deadline_seconds / 2, is_dry_run=bool(fields.get("dryRun"))
+    )
 
 
 def selected_ids(job_ids: Iterable[str] | None, conditions: Mapping[str, object]) -> list[str] | None:

@@ -13,7 +13,7 @@ from synod.client._large_payloads import checked_large_payload, is_large
 from synod.client._schema import ENUMS, FIELDS
 from synod.errors import InvalidArgumentError
 from synod.models import EPOCH
-from synod.serialization import Difference, JsonCodec, warn_of
+from synod.serialization import Difference, JsonCodec, refuse_losses, warn_of
 
 _MILLISECOND = timedelta(milliseconds=1)
 _MAPPINGS = (dict, Mapping)
@@ -62,7 +62,16 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
     # For the same reason, a step with no items would run once, without an item.
     if model == "Step" and encoded.get("items") == [] and not encoded.get("forEach"):
         raise _invalid(f"{path}.items", "is empty: leave the step out")
+    if model == "ScheduleSpec":
+        _refuse_unset_timing(value)
     return encoded
+
+
+def _refuse_unset_timing(spec: Mapping[str, object]) -> None:
+    given = [name for name in ("cron", "every", "timing") if name in spec]
+    if given and all(spec[name] is None for name in given):
+        problem = "is None, which would make a schedule that never fires by itself: give a value, or leave it out"
+        raise _invalid(given[0], problem)
 
 
 def encode_query(model: str, value: object) -> dict[str, Any]:
@@ -86,12 +95,13 @@ def encode_query(model: str, value: object) -> dict[str, Any]:
 def json_text(value: object, path: str, receiver: str, *, arrives_as_text: bool = False) -> str:
     """Write a user's value as JSON, by the rules for payloads without an annotation.
 
-    Warns if `receiver` will get something else. If it gets the JSON as text, a change of class is no surprise.
+    Refuses a loss of content. Warns if `receiver` will get another class, unless it gets the JSON as text.
     """
 
     def report(differences: list[Difference]) -> None:
-        surprises = [each for each in differences if not (arrives_as_text and each.kind == "class")]
-        warn_of(surprises, (receiver, path), f"{receiver}: {path}")
+        refuse_losses(differences, path)
+        if not arrives_as_text:
+            warn_of(differences, (receiver, path), f"{receiver}: {path}")
 
     try:
         return _UNTYPED_CODEC.encode(value, report).decode() or "null"

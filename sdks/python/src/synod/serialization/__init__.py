@@ -1,8 +1,8 @@
 """Converts payloads and results to and from JSON, and checks that they arrive as they were sent."""
 
 from synod.serialization._codec import JsonCodec, encode_json
-from synod.serialization._differences import Difference, warn_of
-from synod.serialization._text import large_integers_in, parse_number, parse_result
+from synod.serialization._differences import Difference, refuse_losses, warn_of
+from synod.serialization._text import parse_number, parse_result
 
 __all__ = [
     "Difference",
@@ -10,9 +10,9 @@ __all__ = [
     "InvalidResult",
     "JsonCodec",
     "encode_json",
-    "large_integers_in",
     "parse_number",
     "parse_result",
+    "refuse_losses",
     "warn_of",
 ]
 

@@ -26,6 +26,8 @@ Path = tuple[str | tuple[object], ...]
 _JSON_SCALARS = frozenset({str, int, float, bool, type(None)})
 _JSON_TYPES = _JSON_SCALARS | {list, dict}
 _SEQUENCES = (list, tuple, deque)
+_ASTERISKS = "**********"
+"""What pydantic writes for a secret."""
 _MAX_WARNINGS_PER_VALUE = 10
 _MAX_NAME_CHARACTERS = 30
 
@@ -34,7 +36,10 @@ class Difference(NamedTuple):
     """One way in which a value changes. The texts never quote a value, which may be secret."""
 
     kind: Literal["content", "class", "mistaken_record"]
-    """`class`: only the class changes. `mistaken_record`: a record is taken for another member of its union."""
+    """`content`: something is lost. `class`: only the class changes, or the receiver's type normalizes a plain value.
+
+    `mistaken_record`: a record is taken for another member of its union.
+    """
     path: Path
     problem: str
     """Continues a sentence that begins with the path, and ends with the remedy."""
@@ -49,6 +54,13 @@ class Difference(NamedTuple):
     def cause(self) -> Hashable:
         """The same for all items of a list, and for all keys of a dict that look like data instead of names."""
         return self.problem, *(step for step in self.path if isinstance(step, str) or _is_name(step[0]))
+
+
+def refuse_losses(differences: list[Difference], root: str) -> None:
+    """Raises ValueError if a value would lose content. Never call it for a result, whose work is done."""
+    for difference in differences:
+        if difference.kind != "class":
+            raise ValueError(difference.describe(root))
 
 
 def warn_of(
@@ -72,6 +84,8 @@ class Comparison:
         self._unions = unions
         self._pending: deque[tuple[Path, Any, Any]] = deque()
         self._found: dict[Hashable, Difference] = {}
+        self._converted: set[Path] = set()
+        """The paths of the plain values that the annotation has converted."""
 
     def run(self, sent: object, arrived: object) -> list[Difference]:
         """Returns the differences. Of several in the same field of a collection's items, it returns the first."""
@@ -103,21 +117,26 @@ class Comparison:
             problem = "is NaN or infinite, which JSON can't hold, and arrives as None: send None or a str instead"
             self._add(Difference("content", path, problem))
         elif is_secret(sent):
-            self._add(_masked_secret(path))
+            # A serializer may have revealed the secret on purpose.
+            if arrived == _ASTERISKS:
+                self._add(_masked_secret(path))
         elif self._is_other_member_of_union(sent, arrived):
             self._add(_mistaken_member(path, change, are_records=is_record(sent) and is_record(arrived)))
         elif _is_equivalent(sent, arrived):
             self._compare_contents(path, sent, arrived)
         elif _is_declared_conversion(sent, arrived):
+            self._converted.add(path)
             self._compare_converted(path, sent, arrived)
         elif is_record(sent) and is_record(arrived):
             lost = ", ".join(name for name in fields_of(sent) if name not in fields_of(arrived))
             loss = f", without {lost}" if lost else ""
             remedy = f"annotate it as {type(sent).__name__}, or as a union of classes with a Literal field"
-            self._add(Difference("content", path, f"{change}{loss}: {remedy}"))
+            self._add(Difference("content" if lost else "class", path, f"{change}{loss}: {remedy}"))
+            if not lost:
+                self._compare_fields(path, fields_of(sent), fields_of(arrived))
         else:
             remedy = "declare the type in the receiver's annotation, or convert the value yourself"
-            self._add(Difference("class", path, f"{change}: {remedy}"))
+            self._add(Difference("content" if _is_garbled(sent, arrived) else "class", path, f"{change}: {remedy}"))
             self._compare_converted(path, sent, arrived)
 
     def _is_other_member_of_union(self, sent: object, arrived: object) -> bool:
@@ -146,7 +165,12 @@ class Comparison:
         elif isinstance(sent, Mapping):
             self._compare_entries(path, sent, arrived)
         elif not _are_equal(sent, arrived):
-            self._add(_masked_secret(path) if is_secret(sent) else _changed(path))
+            self._add(_masked_secret(path) if is_secret(sent) else self._changed_or_normalized(path))
+
+    def _changed_or_normalized(self, path: Path) -> Difference:
+        """A plain value meets the receiver's validators for the first time, and they are meant to change it."""
+        is_normalized = any(path[:length] in self._converted for length in range(len(path) + 1))
+        return _changed(path)._replace(kind="class") if is_normalized else _changed(path)
 
     def _compare_fields(self, path: Path, sent: Mapping[str, Any], arrived: Mapping[str, Any]) -> None:
         for name in sent:
@@ -156,7 +180,7 @@ class Comparison:
 
     def _compare_items(self, path: Path, sent: Any, arrived: Any) -> None:
         if len(sent) != len(arrived):
-            self._add(_changed(path))
+            self._add(self._changed_or_normalized(path))
         elif not isinstance(arrived, Set):
             self._queue(path, zip(range(len(sent)), sent, arrived, strict=True))
 
@@ -207,7 +231,12 @@ def _mistaken_member(path: Path, change: str, *, are_records: bool) -> Differenc
     problem = f"{change}, because JSON doesn't tell these members of the union apart"
     if are_records:
         return Difference("mistaken_record", path, f'{problem}: give each a field such as `kind: Literal["a"] = "a"`')
-    return Difference("content", path, f"{problem}: annotate it with one of them")
+    return Difference("class", path, f"{problem}: annotate it with one of them")
+
+
+def _is_garbled(sent: Any, arrived: Any) -> bool:
+    """Whether a change of class has rounded an int, or has taken a str for base64."""
+    return (type(sent), type(arrived)) in ((int, float), (str, bytes), (str, bytearray))
 
 
 def _is_equivalent(sent: Any, arrived: Any) -> bool:

@@ -1,4 +1,4 @@
-"""Reads texts that have no annotation: the results of any kind of job, parameters, and JSON for other languages."""
+"""Reads texts that have no annotation: the results of any kind of job and parameters."""
 
 from __future__ import annotations
 
@@ -8,11 +8,8 @@ from typing import Any
 
 import msgspec
 
-from synod.serialization._differences import Comparison, Difference
-
-#: JavaScript's Number.MAX_SAFE_INTEGER, which has 16 digits. A float holds every integer up to this one.
+#: JavaScript's Number.MAX_SAFE_INTEGER. A float holds every integer up to this one.
 _MAX_SAFE_INTEGER = 2**53 - 1
-_SIXTEEN_DIGITS = re.compile(rb"\d{16}")
 _SURROGATE_ESCAPE = re.compile(r"\\ud[89a-f]", re.IGNORECASE)
 
 
@@ -36,13 +33,3 @@ def parse_number(text: str) -> int | float:
     """Parses a parameter of the type `number`. An integer that a float would round stays an int."""
     number = float(text)
     return int(text) if abs(number) > _MAX_SAFE_INTEGER and text.lstrip("+-").isdigit() else number
-
-
-def large_integers_in(data: bytes) -> list[Difference]:
-    """Finds the integers in JSON that a JavaScript program can't hold exactly."""
-    if not _SIXTEEN_DIGITS.search(data):
-        return []
-    without_large = json.loads(data, parse_int=lambda text: int(text) if abs(int(text)) <= _MAX_SAFE_INTEGER else 0)
-    problem = "is an integer beyond 2**53, which a TypeScript handler would round: send it as a str"
-    differences = Comparison(list).run(json.loads(data), without_large)
-    return [difference._replace(problem=problem) for difference in differences]

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from synod.serialization import Difference, JsonCodec, encode_json
+from synod.serialization import Difference, JsonCodec, encode_json, refuse_losses
 
 
 class ArgumentCodec:
@@ -39,9 +39,7 @@ class ArgumentCodec:
         def report(differences: list[Difference]) -> None:
             if self._problem is not None:
                 raise ValueError(f"only plain JSON values fit, because its annotation can't be used: {self._problem}")
-            for difference in differences:
-                if difference.kind == "mistaken_record":
-                    raise ValueError(difference.describe(name))
+            refuse_losses(differences, name)
             warn(differences)
 
         if value is None and self._allows_none:

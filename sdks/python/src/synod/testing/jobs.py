@@ -19,9 +19,9 @@ from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._job_id import JobId, ResultDecoder
 from synod.client._large_payloads import with_inline_payloads
-from synod.client._own_duplicate import warn_if_own_job
+from synod.client._own_duplicate import refuse_own_duplicate
 from synod.context import AsyncContext, Cancelled, Context, Snoozed
-from synod.errors import ConflictError, NotFoundError
+from synod.errors import ConflictError, NotFoundError, OwnDuplicateError
 from synod.handlers import Handler, handler_retry_rules
 from synod.models import (
     Attempt,
@@ -101,6 +101,7 @@ class InMemoryJobs:
             ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
                 self._submissions[key] = _Submission(specs, ids)
+        refuse_own_duplicate(ids)
         return [
             JobId(job_id, replayed=bool(earlier), duplicate=job_id.duplicate, decoder=ResultDecoder.for_job(job))
             for job_id, job in zip(ids, jobs, strict=True)
@@ -173,7 +174,7 @@ class InMemoryJobs:
                 error = journal.misuse
             elif request is not None:
                 error = request if request.error is None else request.error
-            is_retried = running.context.will_retry(error)
+            is_retried = running.context.will_retry(error) and not isinstance(error, OwnDuplicateError)
             note = journal.note_on(error)
             record = replace(
                 record,
@@ -330,7 +331,6 @@ class InMemoryJobs:
         if replaces:
             self._update(target.job_id, spec=self._reserved_keys.apply_replacement(spec))
         self._reserved_keys.reserve(spec, target.job_id)
-        warn_if_own_job(target.job_id)
 
     def _expire_if_late(self, job_id: str) -> bool:
         job = self._jobs[job_id]

@@ -1,4 +1,4 @@
-import { count, only, optional, orUndefined, text } from '../../../record-declarations/cells.js';
+import { added, count, only, optional, orUndefined, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 
@@ -13,6 +13,8 @@ export const execution = record({
   lacksAnswer: optional(only(true)),
   /** A hash of the random key that the coordinator has generated for the write, such as a webhook's. */
   generatedKeyHash: optional(text),
+  /** Set if a later try may take over from this execution, as for a bulk action. Needs feature level 19. */
+  isResumable: added(only(true)),
 });
 /** One coordinator's handling of one try of a write. */
 export type Execution = ValueOf<typeof execution>;
@@ -26,6 +28,8 @@ export const writeTry = record({
   idHash: optional(text),
   /** Set if only one execution may have an effect. Without it, a later try continues the work of an earlier one. */
   execution: optional(execution),
+  /** In a resumable execution, the selected job that this command acts on. */
+  selectedJobId: added(text),
 });
 /** Says which try of which write a command belongs to (ADR 0103). */
 export type WriteTry = ValueOf<typeof writeTry>;

@@ -7,10 +7,12 @@ from typing_extensions import Unpack
 
 from synod import models
 from synod.client._async.calls import AsyncCalls
+from synod.client._bulk import OMITTED
 from synod.client._decode import decode
 from synod.client._encode import encode, to_milliseconds
 from synod.client._queue_keys import checked_limit_key, decode_key, explain_missing_key_route
 from synod.client._request import Request, path_of
+from synod.errors import InvalidArgumentError
 
 _KEYS_PAGE_SIZE = 1_000
 
@@ -40,7 +42,7 @@ class AsyncQueues:
         """Remove a queue's settings. Its jobs stay."""
         await self._calls.send(Request("DELETE", path_of("queues", queue)))
 
-    async def pause(self, queue: str, *, reason: str = "", for_: timedelta | None = None) -> None:
+    async def pause(self, queue: str, *, reason: str = "", for_: timedelta = OMITTED) -> None:
         """Stop starting the queue's jobs. Running jobs go on, and new ones are still accepted.
 
         With `for_`, the pause ends by itself. Such a timed pause never ends a manual one, and never shortens another,
@@ -98,7 +100,7 @@ class AsyncQueues:
             answer = await self._calls.send_patiently(Request("PUT", path_of("queues", queue, "/key"), body))
         return int(answer["revision"])
 
-    async def pause_key(self, queue: str, limit_key: str, *, reason: str = "", for_: timedelta | None = None) -> None:
+    async def pause_key(self, queue: str, limit_key: str, *, reason: str = "", for_: timedelta = OMITTED) -> None:
         """Stop starting the jobs of one limit key, by the rules of `pause`. The jobs of other keys go on."""
         body = {"limitKey": checked_limit_key(limit_key), **_pause_body(reason, for_)}
         with explain_missing_key_route():
@@ -118,4 +120,7 @@ class AsyncQueues:
 
 
 def _pause_body(reason: str, for_: timedelta | None) -> dict[str, object]:
-    return {"reason": reason, "forMs": None if for_ is None else to_milliseconds(for_, "for_")}
+    if for_ is None:
+        problem = "is None, which would pause without an end: give a timedelta, or leave it out"
+        raise InvalidArgumentError.for_field("for_", problem)
+    return {"reason": reason, "forMs": None if for_ is OMITTED else to_milliseconds(for_, "for_")}

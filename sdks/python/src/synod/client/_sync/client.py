@@ -33,7 +33,7 @@ from synod.client._files.notices import warn_of_files
 from synod.client._files.pack import pack_files, path_list
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
 from synod.client._large_payloads import checked_large_payload, is_large
-from synod.client._own_duplicate import warn_if_own_job
+from synod.client._own_duplicate import refuse_own_duplicate
 from synod.client._progress import Progress, ProgressReader, progress_before
 from synod.client._request import (
     PATIENT_TRY_SECONDS,
@@ -161,14 +161,14 @@ class Client:
         request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = self._calls.send(request)
         warn_of_submission(answer)
-        if answer.get("duplicate"):
-            warn_if_own_job(answer["jobId"])
-        return JobId(
+        submitted: JobId[Any] = JobId(
             answer["jobId"],
             replayed=answer["replayed"],
             duplicate=answer.get("duplicate", False),
             decoder=ResultDecoder.for_job(job),
         )
+        refuse_own_duplicate([submitted])
+        return submitted
 
     @with_submit_middleware
     def submit_many(
@@ -190,9 +190,7 @@ class Client:
         answer = self._calls.send(submission(body, self._submitter, idempotency_key, idempotency_key_lifetime))
         warn_of_submission(answer)
         duplicates = set(answer.get("duplicates", ()))
-        for job_id in {answer["jobIds"][position] for position in duplicates}:
-            warn_if_own_job(job_id)
-        return [
+        job_ids: builtins.list[JobId[Result]] = [
             JobId(
                 job_id,
                 replayed=answer["replayed"],
@@ -201,6 +199,8 @@ class Client:
             )
             for position, (job_id, decoder) in enumerate(zip(answer["jobIds"], decoders, strict=True))
         ]
+        refuse_own_duplicate(job_ids)
+        return job_ids
 
     def run(
         self,
@@ -317,15 +317,15 @@ class Client:
         request = Request("POST", path_of("jobs", job_id, ":resubmit"), body, idempotency_key=key)
         answer = self._calls.send(request)
         warn_of_submission(answer)
-        if answer.get("duplicate"):
-            warn_if_own_job(answer["jobId"])
-        return JobId(
+        submitted: JobId[Any] = JobId(
             answer["jobId"],
             replayed=answer["replayed"],
             duplicate=answer.get("duplicate", False),
             warnings=tuple(answer.get("warnings", ())),
             decoder=decoder_of(job_id),
         )
+        refuse_own_duplicate([submitted])
+        return submitted
 
     def change(self, job_id: str, *, json: object = OMITTED, **changes: Unpack[models.ChangeOptions]) -> None:
         """Change the `priority`, `queue`, `delay` or payload of a job that no worker has.
@@ -382,7 +382,9 @@ class Client:
             InvalidArgumentError: A condition is None, an empty str or an empty list. Or `job_ids` is None, and
                 there is no condition.
         """
-        request = bulk_action("delete", job_ids, conditions, dryRun=dry_run, cursor=cursor)
+        request = bulk_action(
+            "delete", job_ids, conditions, self._calls.deadline_seconds, dryRun=dry_run, cursor=cursor
+        )
         return decode(models.BulkResult, self._calls.send_once(request))
 
     def cancel_many(
@@ -398,7 +400,14 @@ class Client:
         """Cancel up to 10,000 jobs, as in `cancel_many(queue="mail")`. It selects them as `delete_many` does."""
         # Older coordinators refuse the field `force`, even if it is false.
         request = bulk_action(
-            "cancel", job_ids, conditions, dryRun=dry_run, cursor=cursor, reason=reason, force=force or None
+            "cancel",
+            job_ids,
+            conditions,
+            self._calls.deadline_seconds,
+            dryRun=dry_run,
+            cursor=cursor,
+            reason=reason,
+            force=force or None,
         )
         return decode(models.BulkResult, self._calls.send_once(request))
 
@@ -411,7 +420,7 @@ class Client:
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
         """Retry up to 10,000 failed or expired jobs, or those in `states`. It selects them as `delete_many` does."""
-        request = bulk_action("retry", job_ids, conditions, dryRun=dry_run, cursor=cursor)
+        request = bulk_action("retry", job_ids, conditions, self._calls.deadline_seconds, dryRun=dry_run, cursor=cursor)
         return decode(models.BulkResult, self._calls.send_once(request))
 
     def change_many(
@@ -429,7 +438,9 @@ class Client:
         It selects them as `delete_many` does.
         """
         changes = encode("ChangeOptions", {"priority": new_priority, "queue": new_queue})
-        request = bulk_action("change", job_ids, conditions, dryRun=dry_run, cursor=cursor, **changes)
+        request = bulk_action(
+            "change", job_ids, conditions, self._calls.deadline_seconds, dryRun=dry_run, cursor=cursor, **changes
+        )
         return decode(models.BulkResult, self._calls.send_once(request))
 
     def stats(self, **options: Unpack[models.StatsOptions]) -> models.JobStats:

@@ -10,10 +10,12 @@ from typing_extensions import Unpack
 
 from synod import models
 from synod.client._sync.calls import Calls
+from synod.client._bulk import OMITTED
 from synod.client._decode import decode
 from synod.client._encode import encode, to_milliseconds
 from synod.client._queue_keys import checked_limit_key, decode_key, explain_missing_key_route
 from synod.client._request import Request, path_of
+from synod.errors import InvalidArgumentError
 
 _KEYS_PAGE_SIZE = 1_000
 
@@ -43,7 +45,7 @@ class Queues:
         """Remove a queue's settings. Its jobs stay."""
         self._calls.send(Request("DELETE", path_of("queues", queue)))
 
-    def pause(self, queue: str, *, reason: str = "", for_: timedelta | None = None) -> None:
+    def pause(self, queue: str, *, reason: str = "", for_: timedelta = OMITTED) -> None:
         """Stop starting the queue's jobs. Running jobs go on, and new ones are still accepted.
 
         With `for_`, the pause ends by itself. Such a timed pause never ends a manual one, and never shortens another,
@@ -101,7 +103,7 @@ class Queues:
             answer = self._calls.send_patiently(Request("PUT", path_of("queues", queue, "/key"), body))
         return int(answer["revision"])
 
-    def pause_key(self, queue: str, limit_key: str, *, reason: str = "", for_: timedelta | None = None) -> None:
+    def pause_key(self, queue: str, limit_key: str, *, reason: str = "", for_: timedelta = OMITTED) -> None:
         """Stop starting the jobs of one limit key, by the rules of `pause`. The jobs of other keys go on."""
         body = {"limitKey": checked_limit_key(limit_key), **_pause_body(reason, for_)}
         with explain_missing_key_route():
@@ -121,4 +123,7 @@ class Queues:
 
 
 def _pause_body(reason: str, for_: timedelta | None) -> dict[str, object]:
-    return {"reason": reason, "forMs": None if for_ is None else to_milliseconds(for_, "for_")}
+    if for_ is None:
+        problem = "is None, which would pause without an end: give a timedelta, or leave it out"
+        raise InvalidArgumentError.for_field("for_", problem)
+    return {"reason": reason, "forMs": None if for_ is OMITTED else to_milliseconds(for_, "for_")}

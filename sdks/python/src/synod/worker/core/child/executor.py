@@ -23,6 +23,7 @@ from synod._secret_mask import SecretMask
 from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.durable.errors import ValueLost
+from synod.errors import OwnDuplicateError
 from synod.handlers import Handler, handler_retry_rules
 from synod.hooks.attempts import needs_no_thread, run_attempt
 from synod.hooks.bridge import Bridge
@@ -353,6 +354,8 @@ class Executor:
                 waits_for_value_store=journal.waits_for_value_store,
                 held_by_patch=journal.held_by_patch,
             )
+        if isinstance(error, OwnDuplicateError) and not context.retry_request:
+            return as_final(_failure_of(call, error), context)
         if request := context.retry_request:
             error = request if request.error is None else request.error
             if error is not request:

@@ -1,0 +1,137 @@
+// The arguments of the methods in a client's groups, such as `client.queues`.
+import type { AccessClient } from '../admin/access.js';
+import type { Definitions } from '../admin/definitions.js';
+import type { Notifications } from '../admin/notifications.js';
+import { refuseKey } from '../admin/queue-keys.js';
+import type { QueuesClient } from '../admin/queues.js';
+import type { Secrets } from '../admin/secrets.js';
+import type { JobSets } from '../jobs/job-sets.js';
+import type { Schedules } from '../schedules/schedules.js';
+import type { Workdays } from '../schedules/workdays.js';
+import type { SsoClient } from '../sso/sso-client.js';
+import type { Bundles } from '../submit/bundles.js';
+import { CHECKED_LATER, needed, optional, options, type ArgumentRule, type MethodRules } from './check-arguments.js';
+import { CALL, CALL_OPTIONS } from './common-rules.js';
+
+const NAME = needed('name');
+const QUEUE = needed('queue');
+const SCHEDULE_ID = needed('scheduleId');
+const AT_REVISION = { ifRevision: 'number', ...CALL } as const;
+const PAUSE = { forMs: 'number', reason: 'string', ...CALL } as const;
+
+/** The rule for the options of a call that affects a whole queue, where a caller may expect to name one limit key. */
+function withoutKey<Options>(callForKey: string, rule: ArgumentRule<Options>): ArgumentRule<Options> {
+  return (given) => {
+    if (given !== undefined) refuseKey(given, callForKey);
+    rule(given);
+  };
+}
+
+export const QUEUE_CALLS: MethodRules<QueuesClient> = {
+  list: [CALL_OPTIONS],
+  get: [QUEUE, CALL_OPTIONS],
+  set: [QUEUE, needed('settings', 'object'), withoutKey('queues.setKey(queue, key, limits)', options(AT_REVISION))],
+  pause: [QUEUE, withoutKey('queues.pauseKey(queue, key)', options(PAUSE))],
+  resume: [QUEUE, withoutKey('queues.resumeKey(queue, key)', CALL_OPTIONS)],
+  reset: [QUEUE, withoutKey('queues.resetKey(queue, key)', CALL_OPTIONS)],
+  redrive: [QUEUE, withoutKey('bulk.retry({ filter: { queue, limitKey } })', options({ limit: 'number', ...CALL }))],
+  keys: [QUEUE, CALL_OPTIONS],
+  getKey: [QUEUE, CHECKED_LATER, CALL_OPTIONS],
+  setKey: [QUEUE, CHECKED_LATER, CHECKED_LATER, options(AT_REVISION)],
+  pauseKey: [QUEUE, CHECKED_LATER, options(PAUSE)],
+  resumeKey: [QUEUE, CHECKED_LATER, CALL_OPTIONS],
+  resetKey: [QUEUE, CHECKED_LATER, CALL_OPTIONS],
+};
+
+export const BULK_CALLS: MethodRules<JobSets> = {
+  count: [optional('filter', 'object'), options({ groupBy: 'string', ...CALL })],
+  stats: [optional('query', 'object'), CALL_OPTIONS],
+  cancel: [CHECKED_LATER, CALL_OPTIONS],
+  retry: [CHECKED_LATER, CALL_OPTIONS],
+  change: [CHECKED_LATER, CALL_OPTIONS],
+  delete: [CHECKED_LATER, CALL_OPTIONS],
+};
+
+export const SCHEDULE_CALLS: MethodRules<Schedules, Exclude<keyof Schedules, 'list' | 'calendar'>> = {
+  set: [SCHEDULE_ID, CHECKED_LATER, options({ paused: 'boolean', file: 'string', ...AT_REVISION })],
+  get: [SCHEDULE_ID, CALL_OPTIONS],
+  delete: [SCHEDULE_ID, options(AT_REVISION)],
+  pause: [SCHEDULE_ID, options({ reason: 'string', ...AT_REVISION })],
+  resume: [SCHEDULE_ID, options(AT_REVISION)],
+  trigger: [
+    SCHEDULE_ID,
+    options({ overlap: 'string', params: 'object', date: 'string', idempotencyKey: 'string', ...CALL }),
+  ],
+  backfill: [SCHEDULE_ID, needed('span', 'object'), CALL_OPTIONS],
+  preview: [
+    CHECKED_LATER,
+    options({ count: 'number', afterMs: 'number', workdays: 'string', onDayOff: 'string', ...CALL }),
+  ],
+  dependents: [SCHEDULE_ID, optional('days', 'object'), CALL_OPTIONS],
+  days: [SCHEDULE_ID, optional('days', 'object'), CALL_OPTIONS],
+};
+
+export const SCHEDULE_ITERATORS: MethodRules<Schedules, 'list' | 'calendar'> = {
+  list: [CALL_OPTIONS],
+  calendar: [optional('query', 'object'), CALL_OPTIONS],
+};
+
+export const WORKDAY_CALLS: MethodRules<Workdays> = {
+  set: [NAME, CHECKED_LATER, CALL_OPTIONS],
+  get: [NAME, CALL_OPTIONS],
+  list: [CALL_OPTIONS],
+  delete: [NAME, CALL_OPTIONS],
+};
+
+export const DEFINITION_CALLS: MethodRules<Definitions> = {
+  plan: [needed('definitions', 'list'), options({ pruneSet: 'string', allowEmpty: 'boolean', ...CALL })],
+  apply: [CHECKED_LATER, options({ force: 'boolean', ...AT_REVISION })],
+  prune: [needed('definition', 'object'), options({ force: 'boolean', ...AT_REVISION })],
+};
+
+export const SECRET_CALLS: MethodRules<Secrets> = {
+  set: [NAME, CHECKED_LATER, CALL_OPTIONS],
+  list: [CALL_OPTIONS],
+  delete: [NAME, CALL_OPTIONS],
+  rekey: [CALL_OPTIONS],
+};
+
+export const NOTIFICATION_CALLS: MethodRules<Notifications> = {
+  set: [NAME, needed('spec', 'object'), CALL_OPTIONS],
+  list: [CALL_OPTIONS],
+  delete: [NAME, CALL_OPTIONS],
+  test: [NAME, CALL_OPTIONS],
+  redrive: [NAME, CALL_OPTIONS],
+};
+
+export const BUNDLE_CALLS: MethodRules<Bundles> = {
+  upload: [needed('archive', 'object'), CALL_OPTIONS],
+  download: [needed('sha256'), CALL_OPTIONS],
+};
+
+export const ACCESS_CALLS: MethodRules<AccessClient, Exclude<keyof AccessClient, 'audit'>> = {
+  createToken: [needed('token', 'object'), CALL_OPTIONS],
+  bootstrapToken: [needed('directory'), CALL_OPTIONS],
+  tokens: [CALL_OPTIONS],
+  revokeToken: [needed('id'), CALL_OPTIONS],
+  caller: [CALL_OPTIONS],
+  report: [CALL_OPTIONS],
+  set: [needed('mode'), CALL_OPTIONS],
+};
+
+export const ACCESS_ITERATORS: MethodRules<AccessClient, 'audit'> = {
+  audit: [optional('filter', 'object'), CALL_OPTIONS],
+};
+
+export const SSO_CALLS: MethodRules<SsoClient> = {
+  set: [needed('providers', 'list'), CALL_OPTIONS],
+  disable: [CALL_OPTIONS],
+  get: [CALL_OPTIONS],
+  sessions: [CALL_OPTIONS],
+  revokeSessions: [needed('user'), options({ provider: 'string', ...CALL })],
+  providers: [CALL_OPTIONS],
+  beginSignIn: [needed('provider'), options({ redirectUri: 'string', ...CALL })],
+  finishSignIn: [needed('handle'), options({ callbackQuery: 'string', ...CALL })],
+  exchange: [needed('identityToken'), options({ renew: 'string', ...CALL })],
+  signOut: [CALL_OPTIONS],
+};
