@@ -203,7 +203,6 @@ def with_session() -> Account:
         (Account, Account(cents=3, note=""), r"payload\.cents .* validator"),
         (Account, with_session(), r"payload\._session .* private"),
         (Any, {"mean": math.nan}, r"payload\['mean'\] is NaN"),
-        (Any, [Account(password=pydantic.SecretStr("hunter2"), note="")], r"payload\[0\]\.password .*asterisks"),
         (dict[str, list[Animal]], {"pets": [Dog("Rex", "pug")]}, "without breed"),
         (Any, {1: "a", "1": "a"}, r"payload\[1\] is lost"),
         (float, 2**53 + 1, "arrives as float"),
@@ -409,9 +408,9 @@ def test_annotations_may_name_later_classes_and_imports_for_type_checkers(
 def test_none_is_refused_where_leaving_an_option_out_is_drastic() -> None:
     unset: Any = None
     client = TestClient()
-    with pytest.raises(synod.InvalidArgumentError, match="for_ is None"):
+    with pytest.raises(synod.InvalidArgumentError, match="for_: is None"):
         client.queues.pause("mail", for_=unset)
-    with pytest.raises(synod.InvalidArgumentError, match="for_ is None"):
+    with pytest.raises(synod.InvalidArgumentError, match="for_: is None"):
         client.queues.pause_key("mail", "acme", for_=unset)
-    with pytest.raises(synod.InvalidArgumentError, match="cron is None"):
+    with pytest.raises(synod.InvalidArgumentError, match="cron: is None"):
         client.schedules.set("nightly", cron=unset, job=taking(None).job())

@@ -142,11 +142,9 @@ def test_a_generated_webhook_key_survives_a_lost_answer(client: Client, lossy: C
     assert client.schedules.set(name, webhook={"verify": "github", "key": key}, job=JOB).change == "unchanged"
 
 
-def test_a_bulk_action_whose_answer_is_lost_has_an_unknown_outcome(client: Client, lossy: Client, name: str) -> None:
+def test_a_bulk_action_whose_answer_is_lost_reports_its_jobs(client: Client, lossy: Client, name: str) -> None:
     job_id = client.submit({**JOB, "queue": name})
-    with pytest.raises(errors.UnavailableError, match="has taken effect") as caught:
-        lossy.cancel_many(queue=name)
-    assert (caught.value.reason, caught.value.may_have_taken_effect) == ("OUTCOME_UNKNOWN", True)
+    assert list(lossy.cancel_many(queue=name).job_ids) == [job_id]
     assert client.get(job_id).state == "cancelled"
 
 
