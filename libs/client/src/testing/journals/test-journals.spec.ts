@@ -62,7 +62,7 @@ it.each([false, true])('a handler runs each step and call once, with interruptSt
   expect(job.journal?.entries.map(({ name }) => name)).toEqual(['charge', 'cool-off', 'approve', 'one', 'all']);
   expect(job.attempts).toHaveLength(interruptSteps ? 5 : 4);
   expect([charge.mock.calls.length, compensate.mock.calls.length]).toEqual([1, 1]);
-  if (!interruptSteps) expect(warnings).toEqual([expect.stringContaining('result.at of a step of the handler order')]);
+  expect(warnings).toEqual([]);
 });
 
 it('a late signal resumes the job, and a repeated, different or tardy one changes nothing', async () => {
