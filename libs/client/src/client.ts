@@ -18,7 +18,7 @@ import {
   writeSimulatePlacementRequest,
 } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
-import { refuseUnset, rejectBadArguments, throwOnBadArguments } from './arguments/check-arguments.js';
+import { refuseUnset, rejectBadArguments, throwOnBadArguments, type MethodRules } from './arguments/check-arguments.js';
 import {
   CLIENT_CALLS,
   CLIENT_CALLS_WITHOUT_PROMISE,
@@ -220,6 +220,10 @@ export interface RetryOptions extends CallOptions {
   readonly dryRun?: boolean;
 }
 
+type AsynchronousMethod = {
+  [Name in keyof SynodClient]: SynodClient[Name] extends (...given: never[]) => Promise<unknown> ? Name : never;
+}[keyof SynodClient];
+
 const DEFAULT_DEADLINE_MS = 30_000;
 /**
  * The time added to a submission's timeout for each job in it. This is several times what an idle cluster needs per
@@ -251,8 +255,11 @@ const SEND_TRY_MS = 5_000;
  */
 export class SynodClient {
   static {
-    rejectBadArguments(this.prototype, CLIENT_CALLS);
-    throwOnBadArguments(this.prototype, CLIENT_CALLS_WITHOUT_PROMISE);
+    rejectBadArguments(this.prototype, CLIENT_CALLS satisfies MethodRules<SynodClient, AsynchronousMethod>);
+    throwOnBadArguments(
+      this.prototype,
+      CLIENT_CALLS_WITHOUT_PROMISE satisfies MethodRules<SynodClient, keyof typeof CLIENT_CALLS_WITHOUT_PROMISE>,
+    );
   }
 
   /** Applies schedules, queues, working days and notifications declaratively, as `synod apply` does. */

@@ -76,7 +76,8 @@ class ScriptError extends Error {
 }
 
 export const scriptHandler = defineHandler<Payload>('script').handler((context) =>
-  performAll(context, context.payload.script),
+  // The type of a job spec allows bytes, which a script never has.
+  performAll(context as Context, (context.payload as Payload).script),
 );
 
 async function performAll(context: Context, script: Script): Promise<unknown[]> {

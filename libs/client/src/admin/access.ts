@@ -10,7 +10,12 @@ import {
   writeListAuditRequest,
   writeSetAccessRequest,
 } from '@synod/wire';
-import { refuseUnset, rejectBadArguments, throwOnBadArguments } from '../arguments/check-arguments.js';
+import {
+  refuseUnset,
+  rejectBadArguments,
+  throwOnBadArguments,
+  type MethodRules,
+} from '../arguments/check-arguments.js';
 import { ACCESS_CALLS, ACCESS_ITERATORS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
@@ -37,8 +42,14 @@ const PATIENT = { enoughMs: 5_000 };
 /** Manages access tokens and the access mode, and reads the audit log. Available as `client.access`. */
 export class AccessClient {
   static {
-    rejectBadArguments(this.prototype, ACCESS_CALLS);
-    throwOnBadArguments(this.prototype, ACCESS_ITERATORS);
+    rejectBadArguments(
+      this.prototype,
+      ACCESS_CALLS satisfies MethodRules<AccessClient, Exclude<keyof AccessClient, keyof typeof ACCESS_ITERATORS>>,
+    );
+    throwOnBadArguments(
+      this.prototype,
+      ACCESS_ITERATORS satisfies MethodRules<AccessClient, keyof typeof ACCESS_ITERATORS>,
+    );
   }
 
   /** @internal Use `client.access`. */

@@ -1,6 +1,6 @@
 import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import { readPlanDefinitionsResponse } from '@synod/wire';
-import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { DEFINITION_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked, within } from '../convert/checks.js';
@@ -32,7 +32,7 @@ export interface ApplyOptions extends CallOptions {
  */
 export class Definitions {
   static {
-    rejectBadArguments(this.prototype, DEFINITION_CALLS);
+    rejectBadArguments(this.prototype, DEFINITION_CALLS satisfies MethodRules<Definitions>);
   }
 
   /** @internal Use `client.definitions`. */

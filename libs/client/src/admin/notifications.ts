@@ -1,6 +1,6 @@
 import { callUnary } from '@synod/rpc';
 import { readNotification } from '@synod/wire';
-import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { NOTIFICATION_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
@@ -48,7 +48,7 @@ export interface Notification {
 /** Manages notifications, which send alerts when something goes wrong. Available as `client.notifications`. */
 export class Notifications {
   static {
-    rejectBadArguments(this.prototype, NOTIFICATION_CALLS);
+    rejectBadArguments(this.prototype, NOTIFICATION_CALLS satisfies MethodRules<Notifications>);
   }
 
   /** @internal Use `client.notifications`. */

@@ -1,6 +1,6 @@
 import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import { readQueue, writeSetQueueKeyRequest, writeSetQueueRequest, type WireQueue } from '@synod/wire';
-import { refuseUnset, rejectBadArguments } from '../arguments/check-arguments.js';
+import { refuseUnset, rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { QUEUE_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked, required } from '../convert/checks.js';
@@ -14,7 +14,7 @@ const KEYS_PAGE_SIZE = 1_000;
 /** Manages queue settings and reports job counts. Available as `client.queues`. Calls are retried automatically. */
 export class QueuesClient {
   static {
-    rejectBadArguments(this.prototype, QUEUE_CALLS);
+    rejectBadArguments(this.prototype, QUEUE_CALLS satisfies MethodRules<QueuesClient>);
   }
 
   /** @internal Use `client.queues`. */

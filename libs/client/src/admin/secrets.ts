@@ -1,5 +1,5 @@
 import { callUnary } from '@synod/rpc';
-import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { SECRET_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked, invalid, required } from '../convert/checks.js';
@@ -20,7 +20,7 @@ export interface SecretUpdate {
  */
 export class Secrets {
   static {
-    rejectBadArguments(this.prototype, SECRET_CALLS);
+    rejectBadArguments(this.prototype, SECRET_CALLS satisfies MethodRules<Secrets>);
   }
 
   /** @internal Use `client.secrets`. */

@@ -4,18 +4,24 @@ import { invalid } from '../errors.js';
 import { isObject, isUnset } from '../values/plain.js';
 import { refusedValue } from '../values/text-of.js';
 
-/** Checks one argument. @throws SynodClientError `invalidArgument` */
-export type ArgumentRule<Value = unknown> = ((value: unknown) => void) & { readonly '~value'?: (value: Value) => void };
+/**
+ * Checks one argument. For an object of options, `~options` carries their names, and doesn't exist at run time.
+ * @throws SynodClientError `invalidArgument`
+ */
+export type ArgumentRule<Name extends PropertyKey> = ((value: unknown) => void) & {
+  readonly '~options'?: Readonly<Record<Name, true>>;
+};
+
+type Check = (value: unknown) => void;
 
 /** A rule for each argument of each of the methods. The compiler demands a rule for a new method or option. */
 export type MethodRules<Api, Method extends keyof Api = keyof Api> = {
   readonly [Name in Method]: Api[Name] extends (...given: infer Given) => unknown
-    ? { readonly [Index in keyof Given]-?: ArgumentRule<NonNullable<Given[Index]>> }
+    ? { readonly [Index in keyof Given]-?: ArgumentRule<keyof NonNullable<Given[Index]>> }
     : never;
 };
 
 type Kind = 'string' | 'number' | 'boolean' | 'function' | 'object' | 'list' | 'signal' | 'any';
-export type OptionKinds<Options> = { readonly [Name in keyof Options & string]-?: Kind };
 
 const KINDS: Readonly<Record<Kind, { readonly form: string; readonly accepts: (value: unknown) => boolean }>> = {
   string: { form: 'a string', accepts: (value) => typeof value === 'string' },
@@ -29,22 +35,22 @@ const KINDS: Readonly<Record<Kind, { readonly form: string; readonly accepts: (v
 };
 
 /** The rule for an argument that the method checks by itself, such as a job. */
-export const CHECKED_LATER: ArgumentRule = () => undefined;
+export const CHECKED_LATER: Check = () => undefined;
 
 /** The rule for an argument that must be given. */
-export function needed(name: string, kind: Kind = 'string'): ArgumentRule {
+export function needed(name: string, kind: Kind = 'string'): Check {
   return (value) => checkKind(name, kind, value);
 }
 
-export function optional(name: string, kind: Kind): ArgumentRule {
+export function optional(name: string, kind: Kind): Check {
   return (value) => (value === undefined ? undefined : checkKind(name, kind, value));
 }
 
 /** The rule for an object of options. An option that is undefined or null counts as not given. */
-export function options<Options>(
-  kinds: NoInfer<OptionKinds<Options>>,
+export function options<Name extends string>(
+  kinds: Readonly<Record<Name, Kind>>,
   hintFor: (name: string) => string | undefined = () => undefined,
-): ArgumentRule<Options> {
+): ArgumentRule<Name> {
   const known = new Map(Object.entries<Kind>(kinds));
   return (given) => {
     if (given === undefined) return;
@@ -75,7 +81,7 @@ export function refuseUnset(given: object, meanings: Readonly<Record<string, str
   }
 }
 
-type Rules = Readonly<Record<string, readonly ((value: unknown) => void)[]>>;
+type Rules = Readonly<Record<string, readonly Check[]>>;
 
 /** Makes the asynchronous methods that `owner` itself defines reject arguments that break their rules. */
 export function rejectBadArguments(owner: object, rules: Rules): void {

@@ -1,17 +1,14 @@
 // The arguments of the methods of `SynodClient` and `Submitter`.
-import type { SynodClient, SynodClientOptions } from '../client.js';
-import type { ClientSecurity } from '../connection/channels.js';
 import { submitOptionHint } from '../convert/field-hints.js';
-import type { Submitter } from '../submit/submitter.js';
-import { CHECKED_LATER, needed, optional, options, type MethodRules } from './check-arguments.js';
-import { CALL, CALL_OPTIONS, type MethodOf } from './common-rules.js';
+import { CHECKED_LATER, needed, optional, options } from './check-arguments.js';
+import { CALL, CALL_OPTIONS } from './common-rules.js';
 
 const JOB_ID = needed('jobId');
 const WORKER_ID = needed('workerId');
 const KEYS = { idempotencyKey: 'string', idempotencyKeyLifetimeMs: 'number' } as const;
 const SUBMIT = { ...KEYS, file: 'string', ...CALL } as const;
 
-export const checkClientOptions = options<SynodClientOptions>({
+export const checkClientOptions = options({
   addresses: 'list',
   security: 'object',
   token: 'string',
@@ -23,7 +20,7 @@ export const checkClientOptions = options<SynodClientOptions>({
   submitMiddleware: 'any',
 });
 
-export const checkSecurityOptions = options<ClientSecurity>({
+export const checkSecurityOptions = options({
   tlsCertFile: 'string',
   tlsKeyFile: 'string',
   tlsCaFile: 'string',
@@ -31,9 +28,7 @@ export const checkSecurityOptions = options<ClientSecurity>({
   clusterKeyFile: 'string',
 });
 
-type WithoutPromise = 'downloadValue' | 'submitter' | 'list' | 'logs' | 'progress' | 'watchEvents' | 'backup';
-
-export const CLIENT_CALLS: MethodRules<SynodClient, Exclude<MethodOf<SynodClient>, WithoutPromise | 'close'>> = {
+export const CLIENT_CALLS = {
   submit: [CHECKED_LATER, options(SUBMIT, submitOptionHint)],
   submitMany: [CHECKED_LATER, options(SUBMIT, submitOptionHint)],
   submitBatch: [CHECKED_LATER, options(SUBMIT, submitOptionHint)],
@@ -112,9 +107,9 @@ export const CLIENT_CALLS: MethodRules<SynodClient, Exclude<MethodOf<SynodClient
   setBacklogBudget: [needed('budgetBytes', 'number'), CALL_OPTIONS],
   resetTime: [CALL_OPTIONS],
   adoptValueStore: [CALL_OPTIONS],
-};
+} as const;
 
-export const CLIENT_CALLS_WITHOUT_PROMISE: MethodRules<SynodClient, WithoutPromise> = {
+export const CLIENT_CALLS_WITHOUT_PROMISE = {
   downloadValue: [needed('owner', 'object'), needed('ref', 'object'), CALL_OPTIONS],
   submitter: [
     options({ maxBatchJobs: 'number', maxInFlightBatches: 'number', maxPendingJobs: 'number', submitter: 'string' }),
@@ -149,9 +144,9 @@ export const CLIENT_CALLS_WITHOUT_PROMISE: MethodRules<SynodClient, WithoutPromi
     }),
   ],
   backup: [optional('key', 'string')],
-};
+} as const;
 
-export const SUBMITTER_CALLS: MethodRules<Submitter, 'submit' | 'submitMany'> = {
+export const SUBMITTER_CALLS = {
   submit: [CHECKED_LATER],
   submitMany: [CHECKED_LATER],
-};
+} as const;

@@ -1,16 +1,6 @@
 // The arguments of the methods in a client's groups, such as `client.queues`.
-import type { AccessClient } from '../admin/access.js';
-import type { Definitions } from '../admin/definitions.js';
-import type { Notifications } from '../admin/notifications.js';
 import { refuseKey } from '../admin/queue-keys.js';
-import type { QueuesClient } from '../admin/queues.js';
-import type { Secrets } from '../admin/secrets.js';
-import type { JobSets } from '../jobs/job-sets.js';
-import type { Schedules } from '../schedules/schedules.js';
-import type { Workdays } from '../schedules/workdays.js';
-import type { SsoClient } from '../sso/sso-client.js';
-import type { Bundles } from '../submit/bundles.js';
-import { CHECKED_LATER, needed, optional, options, type ArgumentRule, type MethodRules } from './check-arguments.js';
+import { CHECKED_LATER, needed, optional, options, type ArgumentRule } from './check-arguments.js';
 import { CALL, CALL_OPTIONS } from './common-rules.js';
 
 const NAME = needed('name');
@@ -20,14 +10,14 @@ const AT_REVISION = { ifRevision: 'number', ...CALL } as const;
 const PAUSE = { forMs: 'number', reason: 'string', ...CALL } as const;
 
 /** The rule for the options of a call that affects a whole queue, where a caller may expect to name one limit key. */
-function withoutKey<Options>(callForKey: string, rule: ArgumentRule<Options>): ArgumentRule<Options> {
+function withoutKey<Name extends string>(callForKey: string, rule: ArgumentRule<Name>): ArgumentRule<Name> {
   return (given) => {
     if (given !== undefined) refuseKey(given, callForKey);
     rule(given);
   };
 }
 
-export const QUEUE_CALLS: MethodRules<QueuesClient> = {
+export const QUEUE_CALLS = {
   list: [CALL_OPTIONS],
   get: [QUEUE, CALL_OPTIONS],
   set: [QUEUE, needed('settings', 'object'), withoutKey('queues.setKey(queue, key, limits)', options(AT_REVISION))],
@@ -41,18 +31,18 @@ export const QUEUE_CALLS: MethodRules<QueuesClient> = {
   pauseKey: [QUEUE, CHECKED_LATER, options(PAUSE)],
   resumeKey: [QUEUE, CHECKED_LATER, CALL_OPTIONS],
   resetKey: [QUEUE, CHECKED_LATER, CALL_OPTIONS],
-};
+} as const;
 
-export const BULK_CALLS: MethodRules<JobSets> = {
+export const BULK_CALLS = {
   count: [optional('filter', 'object'), options({ groupBy: 'string', ...CALL })],
   stats: [optional('query', 'object'), CALL_OPTIONS],
   cancel: [CHECKED_LATER, CALL_OPTIONS],
   retry: [CHECKED_LATER, CALL_OPTIONS],
   change: [CHECKED_LATER, CALL_OPTIONS],
   delete: [CHECKED_LATER, CALL_OPTIONS],
-};
+} as const;
 
-export const SCHEDULE_CALLS: MethodRules<Schedules, Exclude<keyof Schedules, 'list' | 'calendar'>> = {
+export const SCHEDULE_CALLS = {
   set: [SCHEDULE_ID, CHECKED_LATER, options({ paused: 'boolean', file: 'string', ...AT_REVISION })],
   get: [SCHEDULE_ID, CALL_OPTIONS],
   delete: [SCHEDULE_ID, options(AT_REVISION)],
@@ -69,47 +59,47 @@ export const SCHEDULE_CALLS: MethodRules<Schedules, Exclude<keyof Schedules, 'li
   ],
   dependents: [SCHEDULE_ID, optional('days', 'object'), CALL_OPTIONS],
   days: [SCHEDULE_ID, optional('days', 'object'), CALL_OPTIONS],
-};
+} as const;
 
-export const SCHEDULE_ITERATORS: MethodRules<Schedules, 'list' | 'calendar'> = {
+export const SCHEDULE_ITERATORS = {
   list: [CALL_OPTIONS],
   calendar: [optional('query', 'object'), CALL_OPTIONS],
-};
+} as const;
 
-export const WORKDAY_CALLS: MethodRules<Workdays> = {
+export const WORKDAY_CALLS = {
   set: [NAME, CHECKED_LATER, CALL_OPTIONS],
   get: [NAME, CALL_OPTIONS],
   list: [CALL_OPTIONS],
   delete: [NAME, CALL_OPTIONS],
-};
+} as const;
 
-export const DEFINITION_CALLS: MethodRules<Definitions> = {
+export const DEFINITION_CALLS = {
   plan: [needed('definitions', 'list'), options({ pruneSet: 'string', allowEmpty: 'boolean', ...CALL })],
   apply: [CHECKED_LATER, options({ force: 'boolean', ...AT_REVISION })],
   prune: [needed('definition', 'object'), options({ force: 'boolean', ...AT_REVISION })],
-};
+} as const;
 
-export const SECRET_CALLS: MethodRules<Secrets> = {
+export const SECRET_CALLS = {
   set: [NAME, CHECKED_LATER, CALL_OPTIONS],
   list: [CALL_OPTIONS],
   delete: [NAME, CALL_OPTIONS],
   rekey: [CALL_OPTIONS],
-};
+} as const;
 
-export const NOTIFICATION_CALLS: MethodRules<Notifications> = {
+export const NOTIFICATION_CALLS = {
   set: [NAME, needed('spec', 'object'), CALL_OPTIONS],
   list: [CALL_OPTIONS],
   delete: [NAME, CALL_OPTIONS],
   test: [NAME, CALL_OPTIONS],
   redrive: [NAME, CALL_OPTIONS],
-};
+} as const;
 
-export const BUNDLE_CALLS: MethodRules<Bundles> = {
+export const BUNDLE_CALLS = {
   upload: [needed('archive', 'object'), CALL_OPTIONS],
   download: [needed('sha256'), CALL_OPTIONS],
-};
+} as const;
 
-export const ACCESS_CALLS: MethodRules<AccessClient, Exclude<keyof AccessClient, 'audit'>> = {
+export const ACCESS_CALLS = {
   createToken: [needed('token', 'object'), CALL_OPTIONS],
   bootstrapToken: [needed('directory'), CALL_OPTIONS],
   tokens: [CALL_OPTIONS],
@@ -117,13 +107,13 @@ export const ACCESS_CALLS: MethodRules<AccessClient, Exclude<keyof AccessClient,
   caller: [CALL_OPTIONS],
   report: [CALL_OPTIONS],
   set: [needed('mode'), CALL_OPTIONS],
-};
+} as const;
 
-export const ACCESS_ITERATORS: MethodRules<AccessClient, 'audit'> = {
+export const ACCESS_ITERATORS = {
   audit: [optional('filter', 'object'), CALL_OPTIONS],
-};
+} as const;
 
-export const SSO_CALLS: MethodRules<SsoClient> = {
+export const SSO_CALLS = {
   set: [needed('providers', 'list'), CALL_OPTIONS],
   disable: [CALL_OPTIONS],
   get: [CALL_OPTIONS],
@@ -134,4 +124,4 @@ export const SSO_CALLS: MethodRules<SsoClient> = {
   finishSignIn: [needed('handle'), options({ callbackQuery: 'string', ...CALL })],
   exchange: [needed('identityToken'), options({ renew: 'string', ...CALL })],
   signOut: [CALL_OPTIONS],
-};
+} as const;

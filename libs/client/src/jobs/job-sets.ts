@@ -1,7 +1,7 @@
 import { callUnary } from '@synod/rpc';
 import { readCountJobsResponse, readGetStatsResponse, writeCountJobsRequest, writeJobFilter } from '@synod/wire';
 import type { GivenJobFilter, WireBulkResult } from '@synod/wire';
-import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { BULK_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls, Once } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
@@ -37,7 +37,7 @@ const NOTHING: BulkResult = { jobIds: [], skipped: [], more: false };
  */
 export class JobSets {
   static {
-    rejectBadArguments(this.prototype, BULK_CALLS);
+    rejectBadArguments(this.prototype, BULK_CALLS satisfies MethodRules<JobSets>);
   }
 
   /** @internal Use `client.bulk`. */

@@ -10,7 +10,7 @@ import {
   writeTriggerScheduleRequest,
 } from '@synod/wire';
 import type { WireBackfillScheduleResponse, WireTriggerScheduleResponse } from '@synod/wire';
-import { rejectBadArguments, throwOnBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, throwOnBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { SCHEDULE_CALLS, SCHEDULE_ITERATORS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls, Once } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
@@ -76,8 +76,14 @@ export interface RevisionOptions extends CallOptions {
  */
 export class Schedules {
   static {
-    rejectBadArguments(this.prototype, SCHEDULE_CALLS);
-    throwOnBadArguments(this.prototype, SCHEDULE_ITERATORS);
+    rejectBadArguments(
+      this.prototype,
+      SCHEDULE_CALLS satisfies MethodRules<Schedules, Exclude<keyof Schedules, keyof typeof SCHEDULE_ITERATORS>>,
+    );
+    throwOnBadArguments(
+      this.prototype,
+      SCHEDULE_ITERATORS satisfies MethodRules<Schedules, keyof typeof SCHEDULE_ITERATORS>,
+    );
   }
 
   /** @internal Use `client.schedules`. */

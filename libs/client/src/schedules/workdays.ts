@@ -1,6 +1,6 @@
 import { callUnary } from '@synod/rpc';
 import type { WireWorkdaySet } from '@synod/wire';
-import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { WORKDAY_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { checked, invalid, required } from '../convert/checks.js';
@@ -29,7 +29,7 @@ export interface WorkdaySet {
 /** Manages the named sets of working days that schedules refer to. Available as `client.workdays`. */
 export class Workdays {
   static {
-    rejectBadArguments(this.prototype, WORKDAY_CALLS);
+    rejectBadArguments(this.prototype, WORKDAY_CALLS satisfies MethodRules<Workdays>);
   }
 
   /** @internal Use `client.workdays`. */

@@ -10,7 +10,7 @@ import {
   writeSetSsoRequest,
   type WireNewSession,
 } from '@synod/wire';
-import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { SSO_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { wholeList } from '../connection/whole-list.js';
@@ -34,7 +34,7 @@ const PATIENT = { enoughMs: 20_000 };
 /** Single sign-on: providers, their rules, and sessions. Available as `client.sso`. */
 export class SsoClient {
   static {
-    rejectBadArguments(this.prototype, SSO_CALLS);
+    rejectBadArguments(this.prototype, SSO_CALLS satisfies MethodRules<SsoClient>);
   }
 
   /** @internal Use `client.sso`. */

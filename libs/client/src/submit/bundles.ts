@@ -1,5 +1,5 @@
 import { callUnary } from '@synod/rpc';
-import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { BUNDLE_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
 
@@ -22,7 +22,7 @@ export interface UploadedBundle {
 /** Uploads and downloads the archives of files that travel with jobs. Available as `client.bundles`. */
 export class Bundles {
   static {
-    rejectBadArguments(this.prototype, BUNDLE_CALLS);
+    rejectBadArguments(this.prototype, BUNDLE_CALLS satisfies MethodRules<Bundles>);
   }
 
   /** @internal Use `client.bundles`. */

@@ -6,7 +6,7 @@ import type {
   WireSubmissionInput,
   WireSubmitStreamResponse,
 } from '@synod/wire';
-import { rejectBadArguments } from '../arguments/check-arguments.js';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { SUBMITTER_CALLS } from '../arguments/client-rules.js';
 import type { Calls, Outage } from '../connection/calls.js';
 import type { Coordinator } from '../connection/channels.js';
@@ -145,7 +145,7 @@ type Stream = ReturnType<Coordinator['jobs']['submitStream']>;
  */
 export class Submitter {
   static {
-    rejectBadArguments(this.prototype, SUBMITTER_CALLS);
+    rejectBadArguments(this.prototype, SUBMITTER_CALLS satisfies MethodRules<Submitter, 'submit' | 'submitMany'>);
   }
 
   private readonly maxBatchJobs: number;

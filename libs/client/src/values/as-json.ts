@@ -1,3 +1,11 @@
+type PlainJson =
+  | string
+  | number
+  | boolean
+  | null
+  | readonly PlainJson[]
+  | { readonly [key: string]: PlainJson | undefined };
+
 type NotInJson = symbol | ((...parameters: never[]) => unknown);
 
 /**
@@ -6,7 +14,7 @@ type NotInJson = symbol | ((...parameters: never[]) => unknown);
  */
 export type AsJson<Value> = unknown extends Value
   ? Value
-  : Value extends string | number | boolean | null | undefined | void
+  : Value extends PlainJson | undefined | void
     ? Value
     : Value extends { toJSON(): infer Json }
       ? AsJson<Json>
@@ -28,7 +36,7 @@ type ObjectAsJson<Value> = Value extends readonly unknown[]
           ? number[]
           : Value extends RegExp
             ? string
-            : { [Key in keyof Value as KeyInJson<Key, Value[Key]>]: AsJson<Value[Key]> };
+            : { [Key in keyof Value as KeyInJson<Key, Value[Key]>]: AsJson<Required<Value>[Key]> };
 
 type MapAsJson<Key, Item> = [Key] extends [string | number | bigint]
   ? Record<string, AsJson<Item>>

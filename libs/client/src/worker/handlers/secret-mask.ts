@@ -57,7 +57,7 @@ export class SecretMask {
     if (isObject(value)) {
       return Object.fromEntries(Object.entries(value).map(([key, item]) => [this.apply(key), this.applyToJson(item)]));
     }
-    if (typeof value === 'boolean' || value === null) return value;
+    if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'bigint') return value;
     const masked = this.apply(String(value));
     return masked.includes(MASK) ? masked : value;
   }
