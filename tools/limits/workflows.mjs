@@ -134,7 +134,7 @@ export const WORKFLOWS = [
         count(WIRE, 'JOURNAL_MAX_ENTRIES'),
         ' entries and ',
         bytes(WIRE, 'JOURNAL_MAX_BYTES'),
-        '; more fail the job',
+        ', plus the entries, names and errors of `start`; more fail the job',
       ],
       [
         "A clean-up's wait for a stopped handler",

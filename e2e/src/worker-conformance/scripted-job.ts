@@ -34,6 +34,11 @@ export class ScriptedJob {
     appendFileSync(this.file, `${PAUSE} resumed\n`);
   }
 
+  /** Lets the steps end that wait to meet this name. */
+  note(name: string): void {
+    appendFileSync(this.file, `${name} noted\n`);
+  }
+
   /** One line `NAME KEY` for each run of a step so far. */
   get lines(): string[] {
     const lines = readFileSync(this.file, 'utf8').split('\n').slice(0, -1);

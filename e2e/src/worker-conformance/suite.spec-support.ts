@@ -3,6 +3,7 @@ import { ISOLATION_CASES } from './cases/isolation.spec-support.js';
 import { JOURNAL_V2_CASES } from './cases/journals-v2.spec-support.js';
 import { JOURNAL_CASES } from './cases/journals.spec-support.js';
 import { LEASE_CASES } from './cases/leases.spec-support.js';
+import { RACE_CASES } from './cases/races.spec-support.js';
 import { RECALL_CASES } from './cases/recalls.spec-support.js';
 import { RESULT_CASES } from './cases/results.spec-support.js';
 import { SECRET_CASES } from './cases/secrets.spec-support.js';
@@ -33,6 +34,7 @@ const SETUPS: readonly Setup[] = [
       recalls: RECALL_CASES,
       journals: JOURNAL_CASES,
       journalsV2: JOURNAL_V2_CASES,
+      races: RACE_CASES,
     },
   },
   { title: 'with three coordinators', coordinators: 3, groups: { sessions: SESSION_CASES, leases: LEASE_CASES } },

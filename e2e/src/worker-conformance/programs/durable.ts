@@ -43,6 +43,7 @@ export type Operation =
     }
   | { readonly restart: readonly Operation[] }
   | { readonly all: readonly Operation[] }
+  | { readonly race: readonly Operation[] }
   | { readonly try: Operation }
   | { readonly pause: string }
   | { readonly snoozeIn: number };
@@ -69,6 +70,7 @@ async function perform(context: Context, operation: Operation): Promise<unknown>
     return context.receive(receive, options);
   }
   if ('all' in operation) return Promise.all(operation.all.map((inner) => perform(context, inner)));
+  if ('race' in operation) return performRace(context, operation.race);
   if ('try' in operation) return perform(context, operation.try).catch(describeError);
   if ('call' in operation) return context.call(operation.call, defineHandler(operation.handler).job(operation.payload));
   if ('callAll' in operation) {
@@ -82,6 +84,12 @@ async function perform(context: Context, operation: Operation): Promise<unknown>
   else if ('pause' in operation) await pause(context, operation.pause);
   else if (context.attempt === operation.snoozeIn) context.snooze(0);
   return null;
+}
+
+async function performRace(context: Context, rivals: readonly Operation[]): Promise<unknown> {
+  const winner = await Promise.race(rivals.map((rival, index) => perform(context, rival).then(() => index)));
+  appendFileSync(context.payload.file, `won-${winner} race\n`);
+  return winner;
 }
 
 async function performCancellable(context: Context, { cancellable, cleanUp }: CancellableOperation): Promise<unknown> {

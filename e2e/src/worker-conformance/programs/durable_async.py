@@ -1,67 +1,11 @@
-"""The handler `durable` as a coroutine, which performs concurrent operations with `gather`."""
+"""The handler `durable` as a coroutine, which performs concurrent operations in tasks."""
 
-import asyncio
-from datetime import timedelta
 from typing import Any
 
 import synod
-from durable_common import (
-    POLL_SECONDS,
-    describe_error,
-    describe_messages,
-    fail_if_due,
-    has_started,
-    is_resumed,
-    perform_wait,
-    receive_options,
-    record_pause,
-    record_start,
-    step_options,
-    step_result,
-)
+from durable_tasks import perform_script
 
 
 @synod.handler("durable")
 async def durable(payload: dict[str, Any], context: synod.AsyncContext) -> list[Any]:
-    async def run_step(operation: dict[str, Any], key: str) -> dict[str, Any]:
-        record_start(payload["file"], operation, key)
-        while "meets" in operation and not has_started(payload["file"], operation["meets"]):
-            await asyncio.sleep(POLL_SECONDS)
-        fail_if_due(operation, context)
-        if "inside" in operation:
-            await perform(operation["inside"])
-        return step_result(operation, context)
-
-    async def perform(operation: dict[str, Any]) -> Any:
-        if "step" in operation:
-            return await context.step(
-                operation["step"], lambda key: run_step(operation, key), **step_options(operation)
-            )
-        if "receive" in operation:
-            return describe_messages(await context.receive(operation["receive"], **receive_options(operation)))
-        if "restart" in operation:
-            context.restart({**payload, "script": operation["restart"]})
-        if "cancellable" in operation:
-            try:
-                return await perform(operation["cancellable"])
-            except synod.JobCancelled:
-                for undo in operation["cleanUp"]:
-                    await perform(undo)
-                raise
-        if "all" in operation:
-            return await asyncio.gather(*map(perform, operation["all"]))
-        if "try" in operation:
-            try:
-                return await perform(operation["try"])
-            except Exception as error:
-                return describe_error(error)
-        if "pause" in operation:
-            record_pause(payload["file"], operation["pause"])
-            while not is_resumed(payload["file"], operation["pause"]):
-                await asyncio.sleep(POLL_SECONDS)
-            return None
-        if "snoozeIn" in operation:
-            return context.snooze(timedelta(0)) if context.attempt == operation["snoozeIn"] else None
-        return await perform_wait(operation, context)
-
-    return [await perform(operation) for operation in payload["script"]]
+    return await perform_script(payload["script"], payload, context)

@@ -1,5 +1,6 @@
 """The handler `durable` as a plain function, which performs concurrent operations in threads."""
 
+import asyncio
 import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
@@ -20,6 +21,7 @@ from durable_common import (
     step_options,
     step_result,
 )
+from durable_tasks import perform_script
 
 
 @synod.handler("durable")
@@ -51,6 +53,9 @@ def durable(payload: dict[str, Any], context: synod.Context) -> list[Any]:
         if "all" in operation:
             with ThreadPoolExecutor(len(operation["all"])) as pool:
                 return list(pool.map(perform, operation["all"]))
+        if "race" in operation:
+            # Only tasks are replayed in order.
+            return asyncio.run(perform_script([operation], payload, context))[0]
         if "try" in operation:
             try:
                 return perform(operation["try"])

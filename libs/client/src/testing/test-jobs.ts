@@ -540,7 +540,7 @@ export class TestJobs {
       acceptsRetryAdvice: true,
       hasRetryPolicy: Boolean(spec.retry),
       notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
-      journalVersion: 3,
+      journalVersion: 4,
       patches: Object.fromEntries(journal.patches),
       pendingPatches: [...journal.pendingPatches],
       mayHaveUnrecordedStep: journal.mayHaveUnrecordedStep,

@@ -83,12 +83,10 @@ export function journalWritesFromWire(wires: readonly WireJournalWrite[], defaul
 }
 
 /** An upper bound for the size of a write in the log, computed without encoding the write. */
-export function journalWriteBytesBound({ entry }: JournalWrite): number {
-  if (entry.kind !== 'call') return WRITE_FRAME_BYTES + boundOf(entry);
-  return entry.specs.reduce(
-    (sum, spec) => sum + specBytesBound(spec),
-    WRITE_FRAME_BYTES + boundOf({ ...entry, specs: [] }),
-  );
+export function journalWriteBytesBound({ entry, openWait }: JournalWrite): number {
+  const frameBytes = WRITE_FRAME_BYTES + (openWait === undefined ? 0 : boundOf({ openWait }));
+  if (entry.kind !== 'call') return frameBytes + boundOf(entry);
+  return entry.specs.reduce((sum, spec) => sum + specBytesBound(spec), frameBytes + boundOf({ ...entry, specs: [] }));
 }
 
 const NO_ATTEMPT = { jobId: '', attempt: 0, fencingToken: '0' };
@@ -99,8 +97,10 @@ function readWrite(wire: WireJournalWrite, defaults: CallDefaults): JournalWrite
   if (!wire.publish) readName('name', wire.name, violations);
   const entry = readEntry(wire, jobId, defaults, violations);
   if (entry === undefined) violations.add('', 'entry', 'is of a kind that this coordinator does not know: upgrade it');
+  if (wire.openWait) readName('open_wait', wire.openWait, violations);
   violations.throwIfAny();
-  return { jobId, attempt, fencingToken, entry: entry as JournalWrite['entry'] };
+  const write = { jobId, attempt, fencingToken, entry: entry as JournalWrite['entry'] };
+  return wire.openWait ? { openWait: wire.openWait, ...write } : write;
 }
 
 function readEntry(
@@ -126,6 +126,7 @@ function readEntry(
     return { kind: 'cancelCall', name, call: readName('cancel_call', cancelCall, violations) };
   if (publish) return readPublish(publish, violations);
   if (patch !== undefined) return { kind: 'patch', name, isPatched: patch };
+  if (wire.withdrawn) return { kind: 'withdrawn', name };
   return undefined;
 }
 

@@ -230,7 +230,7 @@ export interface JournalSupport {
   /** The text from which the keys of the handler's steps derive. */
   readonly scope: string;
   /** Version 2 adds retries of steps, messages, restarts and cleaning up. */
-  readonly version: 1 | 2 | 3;
+  readonly version: 1 | 2 | 3 | 4;
   /** Whether the cluster's feature level lets a job clean up after its final timeout. */
   readonly cleansUpAfterTimeout?: boolean | undefined;
   /** Whether an earlier attempt may have run a step after the journal's last entry. */
@@ -278,10 +278,12 @@ export function assignmentToWire(
     if (journals.mayHaveUnrecordedStep) wire.mayHaveUnrecordedStep = true;
     if (assigned.journal !== undefined) wire.journal = replayedEntriesToWire(assigned.journal);
   }
-  if (journals?.version === 3 && assigned.journal !== undefined) {
+  if (journals !== undefined && journals.version >= 3 && assigned.journal !== undefined) {
     wire.patches = patchesToWire(assigned.journal);
     wire.pendingPatches = assigned.journal.patches?.filter(({ isPending }) => isPending).map(({ name }) => name);
-    wire.publishedPosition = assigned.journal.published?.position;
+    // The last of several tries holds no value back, because it may be killed before it gets as far as an earlier try.
+    const isLastRetry = failedAttempts > 0 && wire.triesLeft === 1;
+    if (!isLastRetry) wire.publishedPosition = assigned.journal.published?.position;
   }
   if (journals !== undefined && journals.version >= 2) {
     wire.journalVersion = journals.version;

@@ -311,7 +311,7 @@ def test_a_value_is_written_while_its_step_still_runs() -> None:
         (lambda it: None, [], 5, ["1"]),
         (lambda it: 1 / 0, [], 0, ["1"]),
         (lambda it: 1 / 0, [], 1, ["1"]),
-        (lambda it: 1 / 0, [], 2, []),
+        (lambda it: 1 / 0, [], 2, ["1"]),
         (lambda it: 1 / 0, [STEP], 0, []),
         (lambda it: it.snooze(HOUR), [], 5, ["1"]),
         (lambda it: it.snooze(HOUR), [STEP], 1, []),

@@ -89,22 +89,6 @@ def test_an_unused_entry_is_reported_in_both_logs(caplog: pytest.LogCaptureFixtu
     assert "unused: 'fallback'" in caplog.text
 
 
-def test_a_wait_beside_a_running_step_warns_once_for_its_handler(caplog: pytest.LogCaptureFixture) -> None:
-    async def until_warned() -> None:
-        while not caplog.text:
-            await asyncio.sleep(0)
-
-    @synod.task
-    async def race() -> None:
-        context = synod.current_async_context()
-        await asyncio.gather(context.step("slow", until_warned), context.sleep("limit", HOUR))
-
-    client = TestClient()
-    for _ in range(2):
-        client.wait(client.submit(race.job()))
-    assert caplog.text.count('the wait "limit" begins only after the step "slow" has ended') == 1
-
-
 def test_the_log_tells_of_a_step_that_a_cancellation_has_refused() -> None:
     @synod.task
     def book() -> None:

@@ -16,6 +16,7 @@ import {
   FULL_CLEAN_UPS_LEVEL,
   JOURNALS_V2_LEVEL,
   JOURNALS_V3_LEVEL,
+  RACED_WAITS_LEVEL,
   STOPPED_HANDLERS_LEVEL,
   supportsFeature,
   UNDELIVERED_ATTEMPTS_LEVEL,
@@ -541,7 +542,9 @@ export class AgentSession {
     if (featureLevel < DURABLE_STEPS_LEVEL || !supportsFeature(labels, 'journals')) return undefined;
     const hasV2 = featureLevel >= JOURNALS_V2_LEVEL && supportsFeature(labels, 'journalsV2');
     const hasV3 = featureLevel >= JOURNALS_V3_LEVEL && supportsFeature(labels, 'journalsV3');
-    const version = hasV3 ? 3 : hasV2 ? 2 : 1;
+    // Version 4 asks nothing new of a worker, so it has no feature of its own.
+    const hasV4 = hasV3 && featureLevel >= RACED_WAITS_LEVEL;
+    const version = hasV4 ? 4 : hasV3 ? 3 : hasV2 ? 2 : 1;
     const cleansUpAfterTimeout = featureLevel >= FULL_CLEAN_UPS_LEVEL;
     return { scopePrefix: firstClusterId, version, cleansUpAfterTimeout, nowMs: view.timeMs };
   }

@@ -170,7 +170,7 @@ function refuseAboveLevel(item: ReadJournalWrite, level: number): ReadJournalWri
 /** The worker knows a step's result. For a failed try, it needs the error as stored, which every replay will get. */
 function needsStoredEntry({ entry }: JournalWrite): boolean {
   if (entry.kind === 'step') return entry.tries !== undefined && entry.error !== undefined;
-  return entry.kind !== 'caught' && entry.kind !== 'publish' && entry.kind !== 'patch';
+  return entry.kind !== 'caught' && entry.kind !== 'publish' && entry.kind !== 'patch' && entry.kind !== 'withdrawn';
 }
 
 function resultsOf(reply: CommandReply): readonly JournalWriteResult[] {

@@ -1,3 +1,4 @@
+import { RACED_WAITS_LEVEL } from '@synod/jobs';
 import type { Journal, JournalEntry } from '@synod/jobs';
 import { HANDLERS, KEYS, SIGNAL_NAMES, TOPICS } from '../world.js';
 import { drawMessage } from './draw-message.js';
@@ -34,13 +35,24 @@ export function drawRaceWrites(situation: Situation, journal: Journal | undefine
   const calls = [...started, ...starting];
   const name = `wait-${entries.length}`;
   const cancelCall = dice.chance(0.25) ? dice.pickIfAny(calls) : undefined;
+  const wait = cancelCall === undefined ? { name, select: drawSelect(situation, calls) } : { name, cancelCall };
+  const isRaced = situation.view.featureLevel >= RACED_WAITS_LEVEL && dice.chance(0.3);
   return [
     ...replayed,
     ...starting.map((call) => startOf(situation, call)),
     ...(dice.chance(0.4) ? [{ publish: drawMessage(situation, 'Publish') }] : []),
     ...(dice.chance(0.2) ? [{ name: dice.pick(['v2', 'v3']), patch: dice.chance(0.5) }] : []),
     ...(dice.chance(0.2) ? [{ name: `step-${entries.length}`, step: { value: '1' } }] : []),
-    cancelCall === undefined ? { name, select: drawSelect(situation, calls) } : { name, cancelCall },
+    ...(isRaced ? raceOf(situation, wait, name) : [wait]),
+  ];
+}
+
+/** Opens a wait beside a step, which may end before or after it. */
+function raceOf({ dice }: Situation, wait: Message, name: string): Message[] {
+  return [
+    { ...wait, openWait: name },
+    { name: `beside-${name}`, step: { value: '1' }, openWait: dice.pick([name, '']) },
+    ...(dice.chance(0.2) ? [{ name, withdrawn: true }] : []),
   ];
 }
 

@@ -68,7 +68,7 @@ export class TestJournal {
   }
 
   get maxBytes(): number {
-    return JOURNAL_MAX_BYTES * this.roomFactor;
+    return this.maxBytesWith(this.entries);
   }
 
   get hasReceivedInRound(): boolean {
@@ -98,17 +98,37 @@ export class TestJournal {
   add(entry: WireJournalEntry): string | undefined {
     const entries = [...this.entries.filter(({ name }) => name !== entry.name), entry];
     const maxEntries = JOURNAL_MAX_ENTRIES * this.roomFactor;
-    if (entries.length > maxEntries) {
+    if (entries.filter((it) => !isStart(it)).length > maxEntries) {
       return `"${entry.name}" doesn't fit into the job's journal, which holds at most ${maxEntries} steps and waits: do more in each step, or call restart`;
     }
     const bytes = journalBytes(entries);
-    if (bytes > this.maxBytes) {
-      return `with "${entry.name}", the job's journal would take ${bytes} bytes, and the limit is ${this.maxBytes}: keep large data in a store, and return its address`;
+    const maxBytes = this.maxBytesWith(entries);
+    if (bytes > maxBytes) {
+      return `with "${entry.name}", the job's journal would take ${bytes} bytes, and the limit is ${maxBytes}: keep large data in a store, and return its address`;
     }
     this.entries = entries;
     this.mayHaveUnrecordedStep = entry.state === 'JOURNAL_ENTRY_STATE_INTERRUPTED';
     if (!this.mayHaveUnrecordedStep) this.pendingPatches.clear();
     return undefined;
+  }
+
+  /** As in a cluster, the limit grows by what started calls take besides their outcomes. */
+  private maxBytesWith(entries: readonly WireJournalEntry[]): number {
+    const limit = JOURNAL_MAX_BYTES * this.roomFactor;
+    return entries.filter(isStart).reduce((sum, start) => sum + roomForStart(start), limit);
+  }
+
+  moveToEnd(entry: WireJournalEntry): void {
+    this.entries = [...this.entries.filter((other) => other !== entry), entry];
+  }
+
+  /** Removes a wait whose outcome the handler will never get, and leaves its signal or messages for a later wait. */
+  withdraw(wait: WireJournalEntry): void {
+    if (wait.signal === null && wait.messages.length === 0) return;
+    this.entries = this.entries.filter((other) => other !== wait);
+    this.mailbox.unshift(...wait.messages);
+    if (wait.kind !== 'JOURNAL_ENTRY_KIND_SIGNAL') return;
+    this.keptSignals.set(wait.name, { ...wait, state: 'JOURNAL_ENTRY_STATE_KEPT', error: null });
   }
 
   publish({ value, position }: WirePublish): void {
@@ -239,6 +259,11 @@ function journalBytes(entries: readonly WireJournalEntry[]): number {
   const received: readonly TestMessage[] = entries.flatMap(({ messages }) => messages);
   const secretBytes = received.reduce((sum, { data, isSecret }) => sum + (isSecret ? Buffer.byteLength(data) : 0), 0);
   return entries.reduce((sum, entry) => sum + entryBytes(entry), Math.max(0, secretBytes - MAILBOX_MAX_BYTES));
+}
+
+function roomForStart({ name, state }: WireJournalEntry): number {
+  const errors = state === 'JOURNAL_ENTRY_STATE_SUCCEEDED' ? 0 : state === 'JOURNAL_ENTRY_STATE_FAILED' ? 2 : 1;
+  return errors * CALL_RESERVE_BYTES + 3 * Buffer.byteLength(name);
 }
 
 function receivedBytes(messages: readonly WireMailboxMessage[]): number {

@@ -70,6 +70,7 @@ export class TestJournals {
     const refusal = this.record(found, write, known);
     if (refusal !== undefined) return onAnswer({ ...answerOf('JOURNAL_OUTCOME_REFUSED'), message: refusal });
     const entry = entryOf(found, write);
+    orderOpenWait(found.journal, write);
     if (isNew && entry !== undefined) Object.assign(found, { failedAttempts: 0, snoozes: 0 });
     if (write.step && entry !== undefined) this.jobs.stepStored(fencingToken);
     onAnswer({
@@ -152,6 +153,7 @@ export class TestJournals {
   private record(found: TestJob, write: WireJournalWrite, known: WireJournalEntry | undefined): string | undefined {
     if (write.publish) return void found.journal.publish(write.publish);
     if (write.patch !== undefined) return found.journal.addPatch(write.name, write.patch);
+    if (write.withdrawn) return void (known && found.journal.withdraw(known));
     if (write.caught && known !== undefined) known.caught = true;
     if (write.caught || (known !== undefined && !isWaiting(known))) return undefined;
     if (write.cancelled) return recordCancellation(found, write.name, write.cancelled);
@@ -205,6 +207,18 @@ export class TestJournals {
 /** Returns the entry that a write is about. The name of a patch may also be that of an entry. */
 function entryOf({ journal }: TestJob, { name, patch }: WireJournalWrite): WireJournalEntry | undefined {
   return patch === undefined ? journal.find(name) : undefined;
+}
+
+/**
+ * Keeps a wait that is open beside steps behind the outcomes that the handler gets first. No time is skipped while a step
+ * runs, so such a wait ends only if its time has passed on the test's clock.
+ */
+function orderOpenWait(journal: TestJournal, { name, openWait }: WireJournalWrite): void {
+  const wait = journal.find(openWait);
+  if (wait === undefined) return;
+  journal.moveToEnd(wait);
+  const hasTimePassed = Number(wait.untilMs ?? Infinity) <= testTime.wallMs();
+  if (name === openWait && hasTimePassed && !isDue(journal, wait)) expire(wait);
 }
 
 /** Whether a job that is suspended on this wait can go on. */

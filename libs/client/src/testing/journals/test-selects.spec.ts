@@ -1,11 +1,9 @@
 // The rules that a cluster shares are in e2e/src/scenarios. These tests cover what only a test client does.
 import { resultOf } from '../../jobs/job-result.js';
 import { TestClient, type TestClientOptions } from '../../testing.js';
-import { collectWarnings } from '../../values/warnings.spec-support.js';
 import { defineHandler } from '../../worker/handlers/define-handler.js';
 
 const HOUR = 3_600_000;
-const warnings = collectWarnings();
 const order = defineHandler('order');
 const courier = defineHandler<number, string>('courier');
 const delivering = courier.handler(async ({ payload: hours, sleep, step }) => {
@@ -56,13 +54,4 @@ it('the sleeps of a race are skipped although nobody waits for a job', async () 
   const { jobId } = await client.submit(order.job());
   while ((await client.get(jobId)).state !== 'succeeded') await new Promise(setImmediate);
   expect(resultOf(await client.get(jobId))).toBe('call');
-});
-
-it('a wait beside a running step warns the test once for its handler', async () => {
-  const client = clientOf(async ({ step, sleep, jobId }) => {
-    await Promise.all([step('pack', () => 1), sleep(`limit-${jobId}`, HOUR)]);
-  });
-  await finish(client);
-  await finish(client);
-  expect(warnings).toEqual([expect.stringContaining('the wait "limit-j1" begins only after the step "pack"')]);
 });

@@ -17,6 +17,7 @@ export function recordSelect(
   const stored = journal.find(name);
   const select = stored ?? newEntry({ name, kind, attempt: job.attempts.length, calls, topics, signals });
   if (stored === undefined) {
+    for (const earlier of journal.entries) if (earlier.winner && !winningCall(journal, earlier)) earlier.calls = [];
     if (timeoutMs !== undefined) select.untilMs = String(Number(select.startedAtMs) + Number(timeoutMs));
     const refusal = problemOfSignals(journal, select) ?? journal.add(select);
     if (refusal !== undefined) return refusal;

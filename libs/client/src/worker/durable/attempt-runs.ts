@@ -39,8 +39,6 @@ export class AttemptRuns {
    * `AsyncLocalStorage`.
    */
   private readonly workerContext = new AsyncResource('SynodWorker');
-  /** The names of the handlers that were warned of a wait beside a step. */
-  private readonly warnedHandlers = new Set<string>();
 
   constructor(private readonly modules: AttemptRunsModules) {}
 
@@ -78,22 +76,19 @@ export class AttemptRuns {
       isCancelled: () => attempt.state.stop?.cause === 'cancelled',
       leavesCleanUpToNextAttempt: () =>
         journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.state.stop?.isForced,
+      isFinalFailure: (end) =>
+        end.outcome === 'ATTEMPT_STATE_FAILED' &&
+        attempt.deferral === undefined &&
+        !attempt.retries.isRetriedAfter(end),
       clusterTimeMs: () => this.clusterTimeMs(assignment, attempt.state),
       log: (message) => attempt.log(message),
       warn: (message) => attempt.warn(message),
-      warnOfHeldUpWait: (message) => this.warnOncePerHandler(attempt, message),
       store: () => attempt.store(),
       transfer: (start) => workerContext.runInAsyncScope(() => attempt.withoutTimeout(start(attempt.store()))),
       monotonicMs: () => clock.monotonicMs(),
       write: (write, onAnswer) => workerContext.runInAsyncScope(() => this.write(attempt, write, onAnswer)),
       leave: (exit) => workerContext.runInAsyncScope(() => attempt.leave(exit)),
     });
-  }
-
-  private warnOncePerHandler(attempt: HeldAttempt, message: string): void {
-    if (this.warnedHandlers.has(attempt.handlerName)) return;
-    this.warnedHandlers.add(attempt.handlerName);
-    attempt.warn(message);
   }
 
   /** The time of the assignment on the cluster's clock, plus the time since the handler started. */

@@ -61,7 +61,7 @@ export class Bench {
       spec,
       journal: [],
       journalScope: 'scope',
-      journalVersion: 3,
+      journalVersion: 4,
       patches: {},
       pendingPatches: [],
       publishedPosition: '0',

@@ -4,6 +4,7 @@ import { areJobsTooLarge, detachSurplus, movableBytes } from '../../stored-value
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { fingerprintsOf, inStoredOrder, matchJobs, type CallMatch } from './call-matching.js';
 import type { StoredEntry } from './entry-names.js';
+import type { EntryWrite } from './host.js';
 import type { RunState } from './run-state.js';
 import type { WaitRunner } from './wait-runner.js';
 import { callOf, callResults, checkCalledJobs, type PreparedCall } from './waits.js';
@@ -49,6 +50,9 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
   const specs = inStoredOrder(jobs, match);
   const fingerprints = journalVersion >= 2 ? inStoredOrder(listed, match) : [];
 
+  /** The write that the cluster has accepted. */
+  let accepted: EntryWrite | undefined;
+
   function send(given: readonly JobSpec[]): Promise<WireJournalAnswer | undefined> {
     return write(run.checked(() => callOf(name, given, isList, hasStore)));
   }
@@ -59,7 +63,9 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
       outcome === 'JOURNAL_OUTCOME_REFUSED' && hasStore && areJobsTooLarge(reason, message) && movableBytes(sent) > 0;
     if (payloads.length > 0) await upload(payloads);
     const written = { ...call, fingerprints };
-    const answer = await run.send(method === 'start' ? { name, start: written } : { name, call: written }, hasSurplus);
+    const entryWrite = method === 'start' ? { name, start: written } : { name, call: written };
+    const answer = await run.send(entryWrite, hasSurplus);
+    if (answer?.outcome === 'JOURNAL_OUTCOME_ACCEPTED') accepted = entryWrite;
     return answer !== undefined && hasSurplus(answer) ? write({ call, payloads: detachSurplus(sent) }) : answer;
   }
 
@@ -70,6 +76,8 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
   }
 
   function start(): Promise<WireJournalAnswer | undefined> {
+    // A repeated write only asks whether the call is over.
+    if (accepted !== undefined) return run.send(accepted);
     if (submitMiddleware === undefined) return send(specs);
     // The jobs are checked first, so that the middleware never sees a misuse.
     run.checked(() => callOf(name, specs, isList, hasStore));

@@ -5,6 +5,7 @@ import type { DurableMiddleware } from '../../middleware/attempts.js';
 import { newEntry } from '../../testing/journals/test-journal.js';
 import { currentAttempt } from '../core/attempt-scope.js';
 import { Bench, gate, REF, turns, type Context } from './bench.spec-support.js';
+import { entryOf } from './entries.spec-support.js';
 import type { StepContext } from './methods.js';
 import { untilAborted } from './programs.spec-support.js';
 
@@ -71,9 +72,10 @@ it('an error that ends Promise.all is not stored as caught, and running steps ar
   expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_FAILED', message: 'declined' });
 });
 
-it('a wait starts after the steps of another branch, and then suspends the attempt', async () => {
-  const bench = new Bench(({ step, sleep }) =>
-    Promise.all([sleep('nap', 5), step('first', () => 1).then(() => step('second', () => 2))]),
+it('below feature level 19, a wait starts after the steps of another branch', async () => {
+  const bench = new Bench(
+    ({ step, sleep }) => Promise.all([sleep('nap', 5), step('first', () => 1).then(() => step('second', () => 2))]),
+    { journalVersion: 3 },
   );
   for (const name of ['first', 'second', 'nap']) await bench.answer(name);
   expect(bench.names).toEqual(['first', 'second', 'nap']);
@@ -88,8 +90,9 @@ it('a wait that a step has held up for 30 s is logged and warned of once, and go
     return Promise.all([nap, step('stuck', () => Promise.race([nap, slow.opened]))]);
   });
 
+  await bench.answer('nap');
   await bench.pass(29_999);
-  expect(bench.logLines.splice(0)).toEqual([expect.stringContaining('"nap" begins only after')]);
+  expect(bench.logLines).toEqual([]);
   await bench.pass(1);
   await bench.pass(60_000);
   const line = expect.stringMatching(/"nap".+ 30 s by the running step "stuck".+must not await a wait/) as string;
@@ -98,7 +101,7 @@ it('a wait that a step has held up for 30 s is logged and warned of once, and go
   warn.mockRestore();
 
   slow.open();
-  for (const name of ['stuck', 'nap']) await bench.answer(name);
+  for (const name of ['nap', 'stuck']) await bench.answer(name);
   expect(bench.end).toMatchObject({ suspendedOn: 'nap' });
 });
 
@@ -211,7 +214,7 @@ it('a wait counts as awaited if the handler awaits it before the next turn of th
     for (let tick = 0; tick < 100; tick += 1) await Promise.resolve();
     await Promise.all(both);
   });
-  for (const name of ['first', 'nap']) await bench.answer(name);
+  for (const name of ['nap', 'nap', 'first']) await bench.answer(name);
   expect(bench.end).toMatchObject({ suspendedOn: 'nap' });
 });
 
@@ -320,23 +323,55 @@ it('a try that has timed out ends only when its function has returned', async ()
   expect(bench.writes).toMatchObject([{ step: { tries: 1, error: { type: 'timedOut' } } }]);
 });
 
-it.each<[string, (context: Context) => unknown]>([
-  ['after', ({ step, waitForSignal }) => Promise.race([step('pack', () => gate().opened), waitForSignal('stop')])],
-  ['before', ({ step, sleep }) => Promise.race([sleep('stop', 500), step('pack', () => gate().opened)])],
-])('a wait that is opened just %s a step is warned of at once, and once for its handler', async (_when, handler) => {
-  const bench = new Bench(handler);
-  await turns();
-  expect(bench.logLines).toEqual([expect.stringContaining('the wait "stop" begins only after the step "pack"')]);
-  bench.assign({ jobId: 'j2', fencingToken: '2' });
-  await bench.pass(1_000);
-  expect(bench.logLines).toHaveLength(1);
-});
-
-it('a wait that follows a step is not warned of', async () => {
+it('a step without an open wait costs one write, and so does a wait that follows it', async () => {
   const bench = new Bench(({ step, sleep }) => step('pack', () => 1).then(() => sleep('nap', 5)));
   for (const name of ['pack', 'nap']) await bench.answer(name);
+  expect(bench.writes.map(({ name, openWait }) => [name, openWait])).toEqual([
+    ['pack', undefined],
+    ['nap', undefined],
+  ]);
   expect(bench.end?.suspendedOn).toBe('nap');
-  expect(bench.logLines).toEqual([]);
+});
+
+it('a wait beside steps is asked whenever one of them ends, and then suspends the attempt', async () => {
+  const bench = new Bench(({ step, sleep }) =>
+    Promise.all([sleep('nap', 5), step('first', () => 1).then(() => step('second', () => 2))]),
+  );
+  for (const name of ['nap', 'nap', 'first', 'nap', 'second']) await bench.answer(name);
+  expect(bench.names).toEqual(['nap', 'nap', 'first', 'nap', 'second']);
+  expect(bench.writes.every(({ openWait }) => openWait === 'nap')).toBe(true);
+  expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_FAILED', suspendedOn: 'nap' });
+});
+
+it('an undo starts only when the step that has lost to a wait is stored', async () => {
+  const slow = gate();
+  const unpack = jest.fn();
+  const bench = new Bench(async ({ step, sleep }) => {
+    await Promise.race([step('pack', () => slow.opened), sleep('limit', 0)]);
+    await step('unpack', unpack);
+  });
+  await bench.answer('limit', { entry: entryOf('sleep', 'limit') });
+  slow.open();
+  await turns();
+  expect(bench.writes.map(({ name, openWait }) => [name, openWait])).toEqual([
+    ['limit', 'limit'],
+    ['pack', undefined],
+  ]);
+  expect(unpack).not.toHaveBeenCalled();
+  await bench.answer('pack');
+  expect(unpack).toHaveBeenCalled();
+});
+
+it('a drained attempt repeats its open receive before it sends the result of its step', async () => {
+  const slow = gate();
+  const bench = new Bench(({ step, receive }) => Promise.race([step('pack', () => slow.opened), receive('stop')]));
+  await bench.answer('stop');
+  bench.runner.evict(REF);
+  await turns();
+  slow.open();
+  await turns();
+  expect(bench.names).toEqual(['stop', 'stop', 'pack']);
+  expect(bench.writes.at(-1)?.openWait).toBeUndefined();
 });
 
 it.each<[string, (context: Context) => unknown]>([

@@ -55,8 +55,8 @@ export class DurableRun implements DurableProgress {
     this.gate = new StartGate(this.state, this.patches);
     this.cancellation = new Cancellation(this.state, this.gate);
     this.openTries = new OpenTries(host);
-    this.steps = new StepRunner(this.state, this.gate, this.cancellation, this.openTries);
     this.waits = new WaitRunner(this.state, this.gate, () => this.warnOfUnusedEntries());
+    this.steps = new StepRunner(this.state, this.gate, this.cancellation, this.openTries, this.waits);
     this.calls = new StartedCalls(this.state, this.gate);
     this.selects = new Selects(this.state, this.waits, this.calls);
     this.openCalls = new OpenCalls(this.state);
@@ -182,6 +182,7 @@ export class DurableRun implements DurableProgress {
       this.calls.failIfOpen();
       this.warnOfUnusedEntries();
       state.publisher.send();
+      this.waits.withdrawOpenWait();
       state.exitWith({ kind: 'restarted', payload });
     } catch (error) {
       if (!(error instanceof Halt)) throw error;
@@ -199,6 +200,7 @@ export class DurableRun implements DurableProgress {
       this.state.failIfUnawaited();
       this.patches.leaveIfOffPatchedPath();
       this.calls.failIfUnnamed();
+      this.waits.withdrawOpenWait();
       return this.openCalls.settleAfterReturn();
     }
     return this.state.settle();
@@ -208,10 +210,10 @@ export class DurableRun implements DurableProgress {
   finish(end: WireAttemptEndInput, hasThrown: boolean): void {
     const { publisher } = this.state;
     const isSuccess = end.outcome === 'ATTEMPT_STATE_SUCCEEDED';
-    const hasHandlerSnoozed = end.snoozeMs !== undefined && end.errorType !== 'givenBack';
-    if (isSuccess) publisher.send();
-    else if (hasHandlerSnoozed) publisher.sendUnlessReplaying();
-    else publisher.sendIfNew();
+    const isInterrupted = end.outcome === 'ATTEMPT_STATE_LOST' || end.errorType === 'givenBack';
+    if (isSuccess || (hasThrown && this.host.isFinalFailure(end))) publisher.send();
+    else if (isInterrupted) publisher.sendIfNew();
+    else publisher.sendUnlessReplaying();
     publisher.drop();
     // A handler that ends its clean-up by throwing `JobCancelled` is reported as a success, but has caught nothing.
     const hasReturned = isSuccess && !hasThrown;
@@ -254,7 +256,7 @@ export class DurableRun implements DurableProgress {
     }
     const hasOutcome = stored !== undefined && isOver(stored.entry);
     if (cancellation.isPending && isCancellable && !hasOutcome) stored = await cancellation.hit(method, name);
-    if (stored === undefined) state.checked(() => this.names.countNewEntry(name));
+    if (stored === undefined && method !== 'start') state.checked(() => this.names.countNewEntry(name));
     if (!stored?.entry.cancelled) return await work(stored);
     await state.replayOrder.turnOf(stored);
     throw cancellation.errorAt(stored.entry);

@@ -36,14 +36,15 @@ export class EntryNames {
   private readonly stored = new Map<string, StoredEntry>();
   private readonly used = new Set<string>();
   private readonly maxEntries: number;
+  /** Starts don't count, because the number of called jobs has its own limit. */
   private entryCount: number;
 
   constructor(journal: readonly WireJournalEntry[], cleansUp: boolean) {
     this.maxEntries = JOURNAL_MAX_ENTRIES * (cleansUp ? CLEAN_UP_ROOM_FACTOR : 1);
     for (const [index, entry] of journal.entries()) {
-      this.stored.set(entry.name, { entry, position: this.positionOf(entry, index) });
+      this.stored.set(entry.name, { entry, position: this.positionOf(entry, index, journal.length) });
     }
-    this.entryCount = journal.length;
+    this.entryCount = journal.filter(({ kind }) => kind !== ENTRY_KINDS.start).length;
   }
 
   /** The names of the stored entries that the handler has not asked for. */
@@ -93,11 +94,11 @@ export class EntryNames {
    * Returns an entry's place in the replay order. An error is stored only once it counts as caught, so the journal may
    * list it after results that the handler got later. The error's `after` names the result that really preceded it.
    */
-  private positionOf({ error }: WireJournalEntry, index: number): number {
+  private positionOf({ error }: WireJournalEntry, index: number, entryCount: number): number {
     const after = error ? detailsOf(error).after : undefined;
     const previous = after === '' ? -1 : this.stored.get(after ?? '')?.position;
     // The fraction keeps the order of several errors that follow the same result.
-    return previous === undefined ? index : previous + (index + 1) / (this.maxEntries + 1);
+    return previous === undefined ? index : previous + (index + 1) / (entryCount + 1);
   }
 
   /** @throws DurableStepError if the journal is full */

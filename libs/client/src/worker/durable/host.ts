@@ -1,5 +1,5 @@
 import type { Timers } from '@synod/base';
-import type { WireJournalAnswer, WireJournalEntry, WireJournalWriteInput } from '@synod/wire';
+import type { WireAttemptEndInput, WireJournalAnswer, WireJournalEntry, WireJournalWriteInput } from '@synod/wire';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import type { Safeguard } from '../core/safeguard.js';
 import type { Deferral } from '../handlers/snooze.js';
@@ -25,7 +25,10 @@ export interface DurableHost extends StepOwner {
   readonly journal: readonly WireJournalEntry[];
   /** Empty if the cluster keeps no journals. */
   readonly journalScope: string;
-  /** 2 if the cluster knows step retries, messages, restarts and cleaning up. 3 adds races, `publish` and `patched`. */
+  /**
+   * 2 if the cluster knows step retries, messages, restarts and cleaning up. 3 adds selects, `publish` and `patched`.
+   * 4 adds waits that begin beside steps.
+   */
   readonly journalVersion: number;
   /** The stored answers of `patched`. */
   readonly patches: Readonly<Record<string, boolean>>;
@@ -60,14 +63,14 @@ export interface DurableHost extends StepOwner {
   isCancelled(): boolean;
   /** Whether another attempt cleans up if this attempt is cancelled. */
   leavesCleanUpToNextAttempt(): boolean;
+  /** Whether this report says that the handler's error has ended the job. */
+  isFinalFailure(end: WireAttemptEndInput): boolean;
   monotonicMs(): number;
   /** A lower bound for the cluster's time, in Unix milliseconds. Known only if the journal has entries. */
   clusterTimeMs(): number;
   /** Writes a line to the attempt's log. */
   log(message: string): void;
   warn(message: string): void;
-  /** Warns that a step holds up a wait, unless this worker has done so for the same handler. */
-  warnOfHeldUpWait(message: string): void;
   store(): AttemptStore;
   /** Runs a transfer that the handler waits for. Its time doesn't count towards the job's timeout. */
   transfer<Result>(start: (store: AttemptStore) => Promise<Result>): Promise<Result>;

@@ -88,13 +88,24 @@ it('a step that runs again publishes only once it has got as far as before', asy
 it.each<[string, (context: Context) => unknown, object, number[]]>([
   ['a failure sends a new value', () => Promise.reject(new Error('declined')), {}, [1]],
   ['a failure renews the stored value', () => Promise.reject(new Error('declined')), { publishedPosition: '1' }, [1]],
-  ['a failure sends no earlier value', () => Promise.reject(new Error('declined')), { publishedPosition: '2' }, []],
+  [
+    'a failure sends the value of a try that was shorter than an earlier one',
+    () => Promise.reject(new Error('declined')),
+    { publishedPosition: '2', triesLeft: 2 },
+    [1],
+  ],
+  [
+    'the failure that ends the job sends its value even during a replay',
+    () => Promise.reject(new Error('declined')),
+    { journal: [entryOf('step', 'pack')] },
+    [1],
+  ],
   ['a snooze sends any value', ({ snooze }) => snooze(5), { publishedPosition: '9' }, [1]],
   ['a snooze sends no value during a replay', ({ snooze }) => snooze(5), { journal: [entryOf('step', 'pack')] }, []],
   [
-    'a failure sends no value during a replay',
+    'a failure that is retried sends no value during a replay',
     () => Promise.reject(new Error('declined')),
-    { journal: [entryOf('step', 'pack')] },
+    { journal: [entryOf('step', 'pack')], triesLeft: 2 },
     [],
   ],
   ['a return sends any value', () => undefined, { publishedPosition: '9' }, [1]],

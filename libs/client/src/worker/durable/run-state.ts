@@ -8,6 +8,7 @@ import { DurableStepError } from './errors.js';
 import type { DurableHost, EntryWrite, Exit } from './host.js';
 import { JournalReader } from './journal-reader.js';
 import { JournalSize } from './journal-size.js';
+import type { OpenWait } from './open-wait.js';
 import { Publisher } from './publisher.js';
 import { ReplayOrder } from './replay-order.js';
 import { storedError } from './step-errors.js';
@@ -44,8 +45,13 @@ export class RunState {
   );
   readonly size: JournalSize;
   readonly publisher: Publisher;
-  /** The name of the wait that is under way. */
-  waitName: string | undefined;
+  openWait: OpenWait | undefined;
+  /** How many outcomes of steps and starts are being stored, and will reach the handler before the open wait's. */
+  outcomesUnderWay = 0;
+  /** The steps that had not ended when the handler got the outcome of a wait. */
+  readonly outrunStepNames = new Set<string>();
+  /** The steps that have lost to a wait when they ended, until their outcomes are stored. */
+  readonly losingSteps = new Set<RunningStep>();
   /** The step or wait whose result the handler got last. */
   lastResultName = '';
   outlivingStepName: string | undefined;
@@ -79,6 +85,10 @@ export class RunState {
     return Array.from(this.steps, ({ name }) => name);
   }
 
+  get unfinishedStepNames(): string[] {
+    return [...this.runningStepNames, ...this.backOffs.keys()];
+  }
+
   /** Wakes all pending calls, so that they check the attempt's state again. */
   wake(): void {
     for (const resume of this.sleepers.splice(0)) resume();
@@ -108,7 +118,7 @@ export class RunState {
       const message = `the clean-up has undone nothing after "${this.skippedName}", whose name is repeated or invalid: correct the name, and retry the job`;
       this.exitWith({ kind: 'failed', error: new DurableStepError(message) });
     }
-    this.outlivingStepName ??= [...this.runningStepNames, ...this.backOffs.keys()][0];
+    this.outlivingStepName ??= this.unfinishedStepNames.find((name) => !this.outrunStepNames.has(name));
     this.wake();
     do {
       await (this.steps.size === 0 ? undefined : this.nextWake());
@@ -159,21 +169,7 @@ export class RunState {
     if (this.exit === undefined) this.exitWith({ kind: 'failed', error: new DurableStepError(message) });
   }
 
-  /**
-   * Call this when a wait is opened, and when a step starts. `Promise.all` looks the same as `Promise.race` from here, and
-   * is correct, so the warning only states the fact.
-   */
-  warnIfStepHoldsUpWait(): void {
-    if (this.waitName === undefined) return;
-    const unfinishedSteps = [...this.runningStepNames, ...this.backOffs.keys()];
-    const [stepName] = unfinishedSteps;
-    if (stepName === undefined) return;
-    this.host.warnOfHeldUpWait(
-      `the wait "${this.waitName}" begins only after the step "${stepName}" has ended, so it never wins a race against that step: await them in turn, or use start and select for a race. To limit a step, give it the option timeoutMs`,
-    );
-  }
-
-  /** Keeps waits from beginning, and so the job from being suspended, until `work` has ended. */
+  /** Keeps a wait from suspending the job until `work` has ended. */
   async holdingUpWaits<Result>(work: () => Promise<Result>): Promise<Result> {
     this.deferredSteps += 1;
     try {
@@ -199,11 +195,10 @@ export class RunState {
   ): Promise<WireJournalAnswer | undefined> {
     const received: { answer?: WireJournalAnswer } = {};
     if (write.step) this.size.addStep(write.name ?? '', write.step);
-    if (takesJobFurther(write)) {
-      this.mayHaveUnrecordedStep = false;
-      this.publisher.send();
-    }
-    this.host.write(write, (answer) => {
+    if (write.step) this.mayHaveUnrecordedStep = false;
+    if (takesJobFurther(write)) this.publisher.send();
+    const { openWait } = this;
+    this.host.write(openWait?.isRaced ? { openWait: openWait.name, ...write } : write, (answer) => {
       if (answer.entry) this.size.addEntry(answer.entry);
       if (answer.call) this.size.addEntry(answer.call);
       received.answer = answer;

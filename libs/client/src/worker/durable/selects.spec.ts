@@ -45,12 +45,12 @@ it('parallel starts are written beside a running step, and resolve when they are
   expect(bench.logLines).toEqual([]);
 });
 
-it('a wait begins only when a start in another branch is stored', async () => {
+it('a wait suspends the attempt only when a start in another branch is stored', async () => {
   const bench = new Bench(({ start, sleep }) => Promise.all([sleep('nap', 5), start('a', JOB)]));
-  await turns();
-  expect(bench.names).toEqual(['a']);
+  await bench.answer('nap');
+  expect(bench.end).toBeUndefined();
   await bench.answer('a', { entry: startOf('a') });
-  expect(bench.names).toEqual(['a', 'nap']);
+  expect(bench.end?.suspendedOn).toBe('nap');
 });
 
 it('a replay repeats only the start whose job has no id, and suspends on its select', async () => {

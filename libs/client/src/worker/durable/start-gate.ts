@@ -48,6 +48,8 @@ export class StartGate {
   isOpen(): boolean {
     this.run.haltUnlessActive();
     if (this.hasUnstoredFailure || this.patches.unstored.length > 0 || this.unansweredWrites > 0) return false;
+    // A step that has lost to a wait is stored first, or a later attempt might run it again after its undo.
+    if (this.run.losingSteps.size > 0) return false;
     if (!this.run.replayOrder.isIdle || this.patches.isOffPatchedPath) return false;
     const isOwner = this.run.host.confirmOwnership();
     // The host may have learned only now that the attempt must stop.

@@ -62,10 +62,15 @@ export class StartedCalls {
       run.failIfUnawaited();
     }
     while (!gate.isOpen()) await gate.prepare();
-    const { entry } = run.checkAccepted(await send());
-    // A cancellation is left to the attempt that cleans up.
-    if (entry?.cancelled) run.halt({ kind: 'suspended', waitName: name });
-    return entry;
+    run.outcomesUnderWay += 1;
+    try {
+      const { entry } = run.checkAccepted(await send());
+      // A cancellation is left to the attempt that cleans up.
+      if (entry?.cancelled) run.halt({ kind: 'suspended', waitName: name });
+      return entry;
+    } finally {
+      run.outcomesUnderWay -= 1;
+    }
   }
 
   /** Notes that the wait `waitName` has named a call, and returns the call's name. Fails the job for anything else. */

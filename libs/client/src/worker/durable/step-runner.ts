@@ -16,6 +16,7 @@ import { SINGLE_TRY, type StepPolicy } from './step-policy.js';
 import { withTimeout, type StepFunction } from './step-timeout.js';
 import { StepTry } from './step-try.js';
 import { decodeValue, encodeStepValue } from './step-values.js';
+import type { WaitRunner } from './wait-runner.js';
 
 const KEY_DIGITS = 32;
 
@@ -32,6 +33,7 @@ export class StepRunner {
     private readonly gate: StartGate,
     private readonly cancellation: Cancellation,
     private readonly openTries: OpenTries,
+    private readonly waits: WaitRunner,
   ) {}
 
   perform(
@@ -172,12 +174,14 @@ export class StepRunner {
     const startedAtMs = run.host.monotonicMs();
     const step: RunningStep = { name, startedAtMs, hasUncaughtError: false, abandon: () => undefined };
     run.steps.add(step);
-    run.warnIfStepHoldsUpWait();
     if (stepTry?.hasRetryPolicy) this.openTries.open(step, stepTry);
     try {
       const ending = await this.call(step, work);
-      if (this.cancellation.hasHitSteps) throw new Halt();
-      return await record(ending, Math.round(run.host.monotonicMs() - startedAtMs), step);
+      const durationMs = Math.round(run.host.monotonicMs() - startedAtMs);
+      return await this.waits.afterOpenWait(step, () => {
+        if (this.cancellation.hasHitSteps) throw new Halt();
+        return record(ending, durationMs, step);
+      });
     } finally {
       run.steps.delete(step);
       run.wake();

@@ -13,7 +13,7 @@ import { awaitedEntry, isStoppingCall, isSuspensionConsistent } from '../../mode
 import type { Journal } from '../../model/records/journals/journal.js';
 import { hasMessageFor } from '../../model/records/journals/mailbox.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { CLEAN_UP_LIMITS, journalLimits } from '../../model/records/journals/journal-limits.js';
+import { journalLimits } from '../../model/records/journals/journal-limits.js';
 
 /**
  * Checks the invariants of durable steps:
@@ -99,7 +99,7 @@ function checkJournal({ jobId, spec, waitsUntilMs }: JobEntry, journal: Journal)
   const { entries } = journal;
   assert(spec.task.kind === 'handler', 'D1 only a handler job has a journal', () => jobId);
   // A retry may have removed the clean-up whose room the journal has used.
-  const limits = spec.cleanUpTimeoutMs === undefined ? journalLimits(journal) : CLEAN_UP_LIMITS;
+  const limits = journalLimits(journal, spec.cleanUpTimeoutMs !== undefined);
   const cancelled = entries.filter((entry) => entry.cancelled).length;
   assert(Math.max(cancelled, entries.length - cancelled) <= limits.entries, 'D1 a journal is bounded', () => jobId);
   assert(new Set(entries.map(({ name }) => name)).size === entries.length, 'D1 a name has one entry', () => jobId);

@@ -4,6 +4,7 @@ import type { CancelledWrite, JournalWriteResult } from '../../model/commands/jo
 import { refusedWrite, WRITE_ACCEPTED } from '../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { journalLimits } from '../../model/records/journals/journal-limits.js';
 import { MAX_JOURNAL_ENTRIES } from '../../model/records/journals/journal-sizes.js';
 import type { JournalEntry } from '../../model/records/journals/journal.js';
 import { withEntry } from '../../model/records/journals/journal.js';
@@ -24,7 +25,7 @@ export function recordCancellation(
   if (stored !== undefined) return WRITE_ACCEPTED;
   // A step of the clean-up that is stopped at the deadline must run again if a retry resumes the clean-up.
   if (!isCleaningUp(job) && hasCancelledEntry(journal)) return WRITE_ACCEPTED;
-  if (journal.entries.filter(({ cancelled }) => cancelled).length >= MAX_JOURNAL_ENTRIES) {
+  if (journal.entries.filter(({ cancelled }) => cancelled).length >= journalLimits(journal, false).entries) {
     return refusedWrite(`a journal holds at most ${MAX_JOURNAL_ENTRIES} cancelled steps: run fewer steps at once`);
   }
   const started: JournalEntry = {

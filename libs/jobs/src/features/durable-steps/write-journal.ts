@@ -22,7 +22,9 @@ import { beginCall, kindOfCall } from './calls/begin-call.js';
 import { receiveMessages } from './messages/receive-messages.js';
 import { beginSignalWait } from './signals/handler-signals.js';
 import { beginCancelCall, beginSelect } from './select/begin-select.js';
+import { makeRoomForCalls } from './select/room-for-calls.js';
 import { publish } from './publish.js';
+import { keepOpenWaitLast, withdrawWait } from './raced-waits.js';
 import { recordPatch, settlePatches } from './record-patch.js';
 import { recordCancellation } from './record-cancellation.js';
 import { recordStep, startOf } from './record-step.js';
@@ -66,8 +68,9 @@ function applyWrite(state: JobsState, entry: EntryContext, workerId: string, wri
   if (mode === 'atMostOnce' && written.kind !== 'publish') {
     return refusedWrite('durable steps run a handler again, which mode atMostOnce forbids: choose another mode');
   }
-  const { revision } = job;
+  const { revision, journal: before } = job;
   const result = applyToJournal(state, entry, job, attempt, written);
+  keepOpenWaitLast(state, entry, job, write, before);
   const { journal } = job;
   if (journal !== undefined && !journal.needsV3 && V3_KINDS.has(kindOf(written))) {
     replaceJournal(state, job, { ...journal, needsV3: true });
@@ -95,6 +98,7 @@ function applyToJournal(
   // An interrupted step has no outcome, so new code may use its name for anything.
   const stored = found?.state === 'interrupted' ? undefined : found;
   if (written.kind === 'caught') return recordCatch(state, job, stored);
+  if (written.kind === 'withdrawn') return withdrawWait(state, job, stored);
   if (written.kind === 'cancelled') return recordCancellation(state, entry, job, written, stored);
   const kind = written.kind === 'call' ? kindOfCall(written) : written.kind;
   if (stored !== undefined && stored.kind !== kind) {
@@ -108,6 +112,7 @@ function applyToJournal(
   if (phaseOf(job) === 'interrupting' && kind !== 'step') {
     return recordCancellation(state, entry, job, { name: written.name, entryKind: kind }, stored);
   }
+  if (kind === 'start' || kind === 'select' || kind === 'cancelCall') makeRoomForCalls(state, job, written.name);
   const result = record(state, entry, job, attempt, written, stored);
   if (stored === undefined) settlePatches(state, job, written.name);
   if (phaseOf(job) === 'interrupting') cancelWaitingEntries(state, entry, job);
@@ -122,7 +127,7 @@ function record(
   entry: EntryContext,
   job: JobEntry,
   attempt: AttemptEntry,
-  written: Exclude<JournalWrite['entry'], { kind: 'caught' | 'cancelled' | 'publish' | 'patch' }>,
+  written: Exclude<JournalWrite['entry'], { kind: 'caught' | 'cancelled' | 'publish' | 'patch' | 'withdrawn' }>,
   stored: JournalEntry | undefined,
 ): JournalWriteResult {
   switch (written.kind) {

@@ -108,6 +108,9 @@ export type PatchWrite = ValueOf<typeof patchWrite>;
 /** Records that the handler goes on after the failed entry `name`. */
 const caughtWrite = record({ kind: only('caught'), name: text });
 
+/** Takes back a raced wait whose outcome the handler will never get. */
+const withdrawnWrite = record({ kind: only('withdrawn'), name: text });
+
 const cancelledWrite = record({ kind: only('cancelled'), name: text, entryKind: journalEntryKind });
 /** Records that the job's cancellation has hit a step or wait. */
 export type CancelledWrite = ValueOf<typeof cancelledWrite>;
@@ -128,7 +131,10 @@ const journalWrite = record({
     cancelCall: since(18, cancelCallWrite),
     publish: since(18, publishWrite),
     patch: since(18, patchWrite),
+    withdrawn: since(19, withdrawnWrite),
   }),
+  /** The wait that is open beside steps, and whose outcome the handler has not got. */
+  openWait: added(since(19, text), 'openWait'),
 });
 /** One step or wait that an attempt records in its job's journal. */
 export type JournalWrite = ValueOf<typeof journalWrite>;

@@ -239,6 +239,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'missed runs wait as backfilled runs do',
       'older code starts no step of a job that has just taken a patch',
       'a resent bulk action goes on where its earlier try stopped',
+      'a wait can win a race against a durable step',
+      'a handler can have as many calls open as it may start',
       'a submission is not merged into a job of another handler',
       'a near miss of an unquoted value fails a condition, and an empty result equals ""',
     ],
@@ -544,6 +546,12 @@ export const RESUMED_BULK_LEVEL = 19;
 
 /** The feature level from which the catch-up policies `all` and `window` lose no missed time to the overlap policy. */
 export const MISSED_RUNS_LEVEL = 19;
+
+/** The feature level from which a journal records whether a step or the wait beside it has ended first. */
+export const RACED_WAITS_LEVEL = 19;
+
+/** The feature level from which started calls take only the room for their outcomes from a journal. */
+export const OPEN_CALLS_LEVEL = 19;
 
 /** The feature level from which a submission is refused if it would be merged into a job of another handler. */
 export const OTHER_HANDLERS_LEVEL = 19;

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from functools import partial
 from typing import Any
 
 from synod._journal import fingerprints, limits
@@ -44,7 +43,15 @@ async def call(name: str, given: Any, is_list: bool, journal: Journal, runtime: 
     order = _stored_order(entry, prints, journal)
     sent_prints = [prints[index] for index in order] if journal.store.version >= 2 else []
     write = CallWrite(name, [jobs[index] for index in order], is_list, sent_prints)
-    ended = await wait(name, kind, entry, partial(_send_call, write, entry, journal, runtime), journal, runtime)
+    latest = entry
+
+    async def send_call() -> Entry:
+        # The submit middleware runs only for the write that creates the jobs.
+        nonlocal latest
+        latest = await _send_call(write, latest, journal, runtime)
+        return latest
+
+    ended = await wait(name, kind, entry, send_call, journal, runtime)
     if isinstance(ended, Thrown):
         return ended
     children = dict(zip(order, ended.children, strict=True))
@@ -80,6 +87,7 @@ async def _send_start(write: CallWrite, stored: Entry | None, journal: Journal, 
     try:
         await journal.refuse_skipped_wait(runtime)
         await journal.prepare(runtime)
+        running.has_outcome_under_way = True
         return await _send_call(write, stored, journal, runtime)
     finally:
         journal.steps.end(running)

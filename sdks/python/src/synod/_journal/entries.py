@@ -149,6 +149,8 @@ class StepWrite(NamedTuple):
     retry_in_ms: int | None = None
     value_ref: ValueRef | None = None
     """A store sets this in place of `value`, once it has uploaded that."""
+    open_wait: str = ""
+    """The wait that is open beside steps, and whose outcome the handler has not got. See `OpenWait`."""
 
 
 class OpenTry(NamedTuple):
@@ -168,6 +170,7 @@ class OpenTry(NamedTuple):
 class SleepWrite(NamedTuple):
     name: str
     duration_ms: int
+    open_wait: str = ""
 
 
 class SignalWrite(NamedTuple):
@@ -175,6 +178,7 @@ class SignalWrite(NamedTuple):
     timeout_ms: int
     """0 means that there is no limit."""
     prompt: str
+    open_wait: str = ""
 
 
 class CallWrite(NamedTuple):
@@ -184,6 +188,7 @@ class CallWrite(NamedTuple):
     is_list: bool
     fingerprints: Sequence[str] = ()
     is_start: bool = False
+    open_wait: str = ""
 
 
 class ReceiveWrite(NamedTuple):
@@ -192,6 +197,7 @@ class ReceiveWrite(NamedTuple):
     """Empty means all topics."""
     max: int
     timeout_ms: int | None
+    open_wait: str = ""
 
 
 class SelectWrite(NamedTuple):
@@ -202,12 +208,14 @@ class SelectWrite(NamedTuple):
     """Empty means that the select takes no message."""
     signals: Sequence[str]
     timeout_ms: int | None
+    open_wait: str = ""
 
 
 class CancelCallWrite(NamedTuple):
     name: str
     call: str
     """The name of a `start` entry."""
+    open_wait: str = ""
 
 
 class PublishWrite(NamedTuple):
@@ -226,6 +234,13 @@ class PatchWrite(NamedTuple):
 
 class CaughtWrite(NamedTuple):
     """Records that the handler goes on after the failed entry `name`."""
+
+    name: str
+    open_wait: str = ""
+
+
+class WithdrawnWrite(NamedTuple):
+    """Takes back a wait whose outcome the handler will never get, so that its signal or messages are kept."""
 
     name: str
 
@@ -249,6 +264,7 @@ Write = (
     | PatchWrite
     | CaughtWrite
     | CancelledWrite
+    | WithdrawnWrite
 )
 
 
@@ -277,7 +293,7 @@ class Store(Protocol):
     """Whether the job's payload is secret, so that no message may quote a value."""
     version: int
     """From 2, the store knows retries of steps, messages, restarts and cleaning up. From 3, it knows started calls,
-    selects, published values and patches."""
+    selects, published values and patches. From 4, it knows waits that begin beside steps."""
     patches: Mapping[str, bool]
     """The answers that `patched` has given in earlier attempts."""
     pending_patches: Collection[str]
@@ -286,8 +302,6 @@ class Store(Protocol):
     """Whether an earlier attempt may have run a step after the journal's last entry."""
     published_position: int
     """The position of the value that an earlier attempt has published, or 0."""
-    warned_handlers: set[str]
-    """The handlers that were warned of a wait beside a step. All stores of a process or a test client share this."""
     has_clean_up: bool
     """Whether the job has the option `clean_up_timeout`."""
     cleans_up: bool

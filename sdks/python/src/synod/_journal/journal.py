@@ -24,14 +24,17 @@ from synod._journal.entries import (
     Entry,
     Kind,
     PatchWrite,
+    PublishWrite,
     StepWrite,
     Store,
     StoredError,
     ValueProblem,
+    WithdrawnWrite,
     Write,
     with_winning_calls,
 )
 from synod._journal.held_log import HeldLog
+from synod._journal.open_wait import OpenWait
 from synod._journal.patches import Patches
 from synod._journal.pending_calls import PendingCall, PendingCalls
 from synod._journal.publisher import Publisher
@@ -50,6 +53,8 @@ _NO_ROOM_SNOOZE = timedelta(seconds=5)
 _OLDER_CODE_SNOOZE = timedelta(seconds=5)
 # How often a call asks again while it is unknown whether the job has moved to another worker.
 _OWNERSHIP_POLL_SECONDS = 0.05
+# The writes that say nothing about the order in which the handler gets outcomes.
+_UNORDERED_WRITES = (CancelledWrite, PatchWrite, PublishWrite, WithdrawnWrite)
 
 
 @dataclass(frozen=True)
@@ -104,7 +109,8 @@ class Journal:
         self._context_in_use: Context | None = None
         self._stored = {entry.name: entry for entry in with_winning_calls(store.entries)}
         self._has_stored_errors = any(entry.state == "failed" for entry in store.entries)
-        self._entry_count = len(self._stored)
+        self._entry_count = sum(entry.kind != "start" for entry in store.entries)
+        """Starts don't count, because the number of called jobs has its own limit."""
         self._replayed_count = 0
         self.held_log = HeldLog(context.write_log) if self._stored else None
         self._lock = threading.RLock()
@@ -112,7 +118,9 @@ class Journal:
         self.patches = Patches(store)
         self._names: set[str] = set()
         self.coverage = ReplayCoverage(store.entries)
-        self._wait_name: str | None = None
+        self.open_wait: OpenWait | None = None
+        self.unused_wait_names: set[str] = set()
+        """The waits that were open beside steps, and whose outcomes the handler has not got."""
         self._held_errors: list[StepWrite] = []
         """The errors of steps, until it is known whether the handler goes on after them."""
         self.soft_timeout_tries: dict[str, Callable[[], StepWrite]] = {}
@@ -143,6 +151,16 @@ class Journal:
     @property
     def _is_off_patched_path(self) -> bool:
         return self.patches.is_off_path(has_entries_ahead=self.has_entries_ahead)
+
+    @property
+    def can_race(self) -> bool:
+        """Below this version, the journal can't record who has won, so a wait begins only after the running steps."""
+        return self.store.version >= 4
+
+    @property
+    def expects_wait(self) -> bool:
+        """Whether another task may be about to come to a wait."""
+        return self.has_entries_ahead or self._unawaited.has_wait()
 
     def perform(self, name: str, operation: Operation, *, is_wait: bool) -> Any:
         """Runs a durable call. A caller that is a coroutine gets an awaitable, and any other caller is blocked."""
@@ -191,7 +209,8 @@ class Journal:
             self._names.add(name)
             entry = self._stored.get(name)
             if entry is None:
-                self._count_new_entry(name)
+                if kind != "start":
+                    self._count_new_entry(name)
             elif entry.kind != kind:
                 raise self.fail(
                     f"{name!r} was recorded by {METHODS.get(entry.kind, entry.kind)}(), but the handler now calls "
@@ -311,6 +330,9 @@ class Journal:
         error that is still on its way out of a thread pool, because nothing tells it from one that was handled.
         """
         await self.finish_replays(runtime)
+        if self.steps.losers:
+            # A step that has lost to a wait is stored first, or a later attempt might run it again after its undo.
+            await self.steps.until(lambda: self.steps.losers.isdisjoint(self.steps.active()), runtime)
         if self._has_stored_errors or self._is_off_patched_path:
             # A sibling may be about to replay its entries, or an error that cancels this task as it did the first time.
             await runtime.let_other_tasks_run()
@@ -407,18 +429,29 @@ class Journal:
         self._replayed_errors.append((name, error))
         return Thrown(error)
 
-    def start_wait(self, name: str) -> None:
+    def start_wait(self, name: str) -> OpenWait:
         with self._lock:
-            if self._wait_name is not None:
+            if self.open_wait is not None:
                 raise self.fail(
-                    f"{name!r} and {self._wait_name!r} wait at the same time, but a job has one wait at a time: "
+                    f"{name!r} and {self.open_wait.name!r} wait at the same time, but a job has one wait at a time: "
                     "use select for the first of several things, call_all for several jobs, "
-                    "and the option timeout to limit the wait for a signal"
+                    "and the option timeout to limit the wait for a signal. Cancel a wait that has lost a race"
                 )
-            self._wait_name = name
+            self.open_wait = OpenWait(name, self.steps)
+            return self.open_wait
 
-    def end_wait(self) -> None:
-        self._wait_name = None
+    def end_wait(self, wait: OpenWait) -> None:
+        self.open_wait = None
+        wait.close()
+
+    def withdraw(self, name: str) -> None:
+        """Leaves the signal or the messages of a raced wait for a later one, unless the handler has got them."""
+        if name in self.unused_wait_names:
+            self.store.write(WithdrawnWrite(name))
+
+    def _withdraw_unused_waits(self) -> None:
+        for name in sorted(self.unused_wait_names):
+            self.withdraw(name)
 
     def write(self, write: Write) -> Future[Answer]:
         """Returns a future that completes when the answer has taken effect on the attempt."""
@@ -432,6 +465,9 @@ class Journal:
             self.patches.may_have_unrecorded_step = False
             # No replay writes a value that was published before a recorded entry, so it must be stored first.
             self.publisher.send(is_joined=True)
+        wait = self.open_wait
+        if wait and wait.is_raced and not isinstance(write, _UNORDERED_WRITES):
+            write = write._replace(open_wait=wait.name)
         self.store.write(write).add_done_callback(apply)
         return applied
 
@@ -463,6 +499,7 @@ class Journal:
                 raise self._fail_unawaited(name)
             self.restart_payload = payload
             self.context._snoozed_for = timedelta(0)
+        self._withdraw_unused_waits()
         self.warn_of_unused_entries()
         return Restarted(payload.decode())
 
@@ -497,6 +534,11 @@ class Journal:
                 self.clean_up.has_cut_off_handler = True
             raise error
 
+    def raise_if_ended(self) -> None:
+        """Like `raise_if_left`, but a request to stop doesn't count, because running steps are still stored then."""
+        if self._has_ended or not isinstance(self._exit(), Cancelled):
+            self.raise_if_left()
+
     def key_of(self, name: str) -> str:
         return hashlib.sha256("\n".join([self.store.scope, name]).encode()).hexdigest()[:32]
 
@@ -530,6 +572,7 @@ class Journal:
             caught = list(self._held_errors) if has_succeeded else []
             if has_succeeded:
                 self._record_going_on()
+                self._withdraw_unused_waits()
             self._has_ended = True
         try:
             await self.steps.settle(runtime)
@@ -537,7 +580,7 @@ class Journal:
                 await self._fail_soft_timeout_try(runtime)
         finally:
             has_returned = has_succeeded or self.clean_up.is_finished_by(error)
-            self._send_last_value(has_returned)
+            self._send_last_value(has_returned, error)
             if self.held_log is not None:
                 self.held_log.release()
             held_errors, self._held_errors = self._held_errors, []
@@ -574,13 +617,20 @@ class Journal:
         if has_succeeded:
             self.warn_of_unused_entries()
 
-    def _send_last_value(self, has_succeeded: bool) -> None:
-        """An attempt that was cut short may have stopped in the middle of what an earlier attempt has published."""
-        has_snoozed = self.context.snoozed_for is not None and not self.has_entries_ahead
-        if has_succeeded or has_snoozed or self.restart_payload is not None:
+    def _send_last_value(self, has_succeeded: bool, error: BaseException | None) -> None:
+        """An attempt that was interrupted may have stopped in the middle of what an earlier attempt has published."""
+        if has_succeeded or self.restart_payload is not None or self._is_final_failure(error):
             self.publisher.send()
-        else:
+        elif self.has_entries_ahead or self.context._cancel_reason not in (None, "cancelled", "timed_out"):
             self.publisher.send_if_new()
+        else:
+            self.publisher.send()
+
+    def _is_final_failure(self, error: BaseException | None) -> bool:
+        """Whether the handler's own error ends the job."""
+        if not isinstance(error, Exception) or not isinstance(self._exit(), HandlerEnded):
+            return False
+        return not self.context.will_retry(error)
 
     async def _fail_soft_timeout_try(self, runtime: Runtime) -> None:
         """A SoftTimeout that the handler has not handled fails the try that it has hit, instead of the attempt."""

@@ -40,7 +40,6 @@ class LocalStore:
     def __init__(self, job_id: str) -> None:
         self.scope = job_id
         self.patches: Mapping[str, bool] = {}
-        self.warned_handlers: set[str] = set()
 
     def refusal(self) -> str | None:
         return None

@@ -42,6 +42,9 @@ class PendingCalls:
         """Names a call that can no longer be awaited, because nothing refers to it."""
         return next((it.name for it in self._calls.copy().values() if it.call() is None), None)
 
+    def has_wait(self) -> bool:
+        return bool(self._calls) and any(it.is_wait for it in self._calls.copy().values())
+
     def first_own_wait(self) -> str | None:
         """Names a wait that the current task has made. A step of that task must not overtake it."""
         task = current_task()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import threading
 import time
+from collections.abc import Callable
 from concurrent.futures import Future
 from contextvars import ContextVar
 from dataclasses import dataclass, field
@@ -27,6 +28,8 @@ class RunningStep:
     has_nested_call: bool = False
     has_run: bool = False
     is_in_function: bool = False
+    has_outcome_under_way: bool = False
+    """Whether the outcome is being stored, and will reach the handler before that of the open wait."""
     signal: TrySignal | None = None
     failed_tries: int = 0
     max_tries: int | None = None
@@ -55,7 +58,9 @@ current_step: ContextVar[RunningStep | None] = ContextVar("synod_step", default=
 class RunningSteps:
     def __init__(self) -> None:
         self._steps: set[RunningStep] = set()
-        self._step_ended: Future[None] | None = None
+        self.losers: set[RunningStep] = set()
+        """The steps that have lost to a wait when they ended, until their outcomes are stored."""
+        self._changed: Future[None] | None = None
         self._lock = threading.RLock()
 
     def add(self, step: RunningStep) -> None:
@@ -65,14 +70,32 @@ class RunningSteps:
     def end(self, step: RunningStep) -> None:
         with self._lock:
             self._steps.discard(step)
-            ended, self._step_ended = self._step_ended, None
-        if ended is not None:
-            ended.set_result(None)
+        self.end_try(step)
+
+    def end_try(self, step: RunningStep) -> None:
+        """Call it when the outcome of a try is stored, or its error is held."""
+        step.has_outcome_under_way = False
+        self.losers.discard(step)
+        self.notify()
+
+    def notify(self) -> None:
+        """Makes the callers of `until` check their conditions again."""
+        with self._lock:
+            changed, self._changed = self._changed, None
+        if changed is not None:
+            changed.set_result(None)
 
     def active(self) -> list[RunningStep]:
         with self._lock:
             # A step on an event loop that the handler has stopped will never end.
             return [step for step in self._steps if step.loop is None or step.loop.is_running()]
+
+    def has_outcome_under_way(self) -> bool:
+        return any(step.has_outcome_under_way for step in self.active())
+
+    def has_step_at_work(self) -> bool:
+        """Whether a step runs that is not in a back-off."""
+        return any(step.next_try_at is None for step in self.active())
 
     def enclosing(self) -> RunningStep | None:
         """The step inside whose function the caller runs."""
@@ -81,12 +104,16 @@ class RunningSteps:
 
     async def settle(self, runtime: Runtime, timeout_seconds: float | None = None) -> bool:
         """Waits until no step runs. Returns False if the timeout has passed first."""
+        return await self.until(lambda: not self.active(), runtime, timeout_seconds)
+
+    async def until(self, is_met: Callable[[], bool], runtime: Runtime, timeout_seconds: float | None = None) -> bool:
+        """Waits for a condition on the steps. Returns False if the timeout has passed first."""
         deadline = None if timeout_seconds is None else time.monotonic() + timeout_seconds
         while True:
             with self._lock:
-                if not self.active():
+                if is_met():
                     return True
-                ended = self._step_ended = self._step_ended or Future()
+                changed = self._changed = self._changed or Future()
             if deadline is not None and time.monotonic() >= deadline:
                 return False
-            await runtime.wait(ended, None if deadline is None else deadline - time.monotonic())
+            await runtime.wait(changed, None if deadline is None else deadline - time.monotonic())

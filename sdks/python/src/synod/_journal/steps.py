@@ -27,6 +27,7 @@ from synod._journal.runtimes import Runtime
 from synod._journal.step_function import StepFunction
 from synod._journal.step_policy import StepPolicy, describe_failed_try
 from synod._journal.step_try import TryTimedOut, run_try
+from synod._journal.wait_gate import after_open_wait
 from synod._retries import Retry, SoftTimeout
 from synod._value_limits import result_size_problem
 from synod.context import Cancelled
@@ -100,13 +101,18 @@ async def _run_step(
             outcome = await _next_try(running, function, policy, journal, runtime)
             if isinstance(outcome, Thrown):
                 return outcome
-            write = journal.write(outcome)
+            try:
+                await after_open_wait(running, journal, runtime)
+            finally:
+                # The work is done, even if the handler has cancelled the step because the wait has won.
+                write = journal.write(outcome)
             answer = await journal.accepted(write, runtime)
             if outcome.retry_in_ms is None:
                 break
             is_skipped = outcome.retry_in_ms <= journal.store.skipped_back_off_ms
             running.failed_tries = outcome.tries
             running.next_try_at = monotonic_seconds() + (0 if is_skipped else outcome.retry_in_ms / 1000)
+            journal.steps.end_try(running)
     finally:
         if write is None:
             journal.steps.end(running)
@@ -146,7 +152,11 @@ async def _next_try(
             raise
         # These two exceptions are meant for the handler, so they end the step without using its tries.
         if policy is None or isinstance(error, asyncio.CancelledError | SoftTimeout):
-            journal.hold_error(running, error)
+            try:
+                if not isinstance(error, asyncio.CancelledError | SoftTimeout):
+                    await after_open_wait(running, journal, runtime)
+            finally:
+                journal.hold_error(running, error)
             if policy is not None and is_announced and isinstance(error, SoftTimeout):
                 journal.soft_timeout_tries[running.name] = partial(_failed_try, running, error, policy, journal)
             return Thrown(error)

@@ -1,12 +1,16 @@
-"""Holds a wait back until no parallel branch runs a step, and tells the user when that takes too long."""
+"""Decides when a wait asks the cluster or suspends its job, and tells the user when steps delay that for long."""
 
 from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Callable
+from functools import partial
 from typing import TYPE_CHECKING
 
 from synod._current_context import running_context
+from synod._journal.open_wait import OpenWait
+from synod._journal.running_steps import RunningStep
 from synod._journal.runtimes import Runtime
 from synod.context import Context
 
@@ -26,50 +30,68 @@ _SIBLING_THREADS_SECONDS = 0.02
 class WaitGate:
     """Serves one wait."""
 
-    def __init__(self, name: str, journal: Journal, runtime: Runtime) -> None:
-        self._name = name
+    def __init__(self, wait: OpenWait, journal: Journal, runtime: Runtime) -> None:
+        self._wait = wait
+        self._name = wait.name
         self._journal = journal
         self._runtime = runtime
         self._is_reported = False
 
-    async def until_open(self, *, warns: bool = False) -> None:
-        """Returns when no parallel branch runs a step or is about to start one, and the caught errors are stored."""
-        journal = self._journal
+    async def until_due(self) -> None:
+        """Returns when the wait's write must be sent, or when no parallel branch runs a step or is about to start one.
+
+        Before the first write, and before a suspension, the caught errors are stored.
+        """
+        journal, wait, steps = self._journal, self._wait, self._journal.steps
         while True:
             # Parallel branches start their steps first, and a second wait among them is noticed however fast the
             # store is.
             await let_siblings_run(journal, self._runtime)
-            if not journal.steps.active():
+            if steps.has_outcome_under_way():
+                # That outcome may end the handler, which must then leave its messages in the mailbox.
+                await steps.until(lambda: not steps.has_outcome_under_way(), self._runtime)
+            elif wait.has_begun and wait.held_count:
+                journal.raise_if_ended()
+                return
+            elif self._may_go_on():
                 await journal.prepare(self._runtime)
-                if not journal.steps.active():
+                if self._may_go_on() and not steps.has_outcome_under_way():
                     return
-            if warns:
-                self._warn_of_running_step()
-            await self._await_steps()
+            else:
+                await self._await_steps(steps.active)
 
-    async def _await_steps(self) -> None:
+    async def until_turn(self) -> None:
+        """Returns when the handler has reacted to the outcomes before the wait, and a step has ended or none runs.
+
+        Otherwise the handler might undo a step that is still at work.
+        """
+        steps = self._journal.steps
+        while True:
+            await let_siblings_run(self._journal, self._runtime)
+            if steps.has_outcome_under_way():
+                await steps.until(lambda: not steps.has_outcome_under_way(), self._runtime)
+            elif self._wait.held_count or not steps.has_step_at_work():
+                self._journal.raise_if_ended()
+                return
+            else:
+                await self._await_steps(steps.has_step_at_work)
+
+    def _may_go_on(self) -> bool:
+        return not self._journal.steps.active() or (self._journal.can_race and not self._wait.has_begun)
+
+    async def _await_steps(self, is_running: Callable[[], object]) -> None:
         """A step that awaits the wait never ends, but looks like a slow step. So a known caller is only warned."""
         steps = self._journal.steps
+        until_step_ends = partial(steps.until, lambda: self._wait.held_count > 0 or not is_running(), self._runtime)
         if (patience := patience_of_caller(self._journal.context, self._runtime)) is not None:
-            if not await steps.settle(self._runtime, patience):
+            if not await until_step_ends(patience):
                 raise self._journal.fail(
                     f"{self._name!r} was called in another thread, and steps still ran {patience:g} s later, "
                     "so it may be nested inside one of them: call it from the handler itself"
                 )
-        elif not await steps.settle(self._runtime, _HELD_UP_SECONDS):
+        elif not await until_step_ends(_HELD_UP_SECONDS):
             self._report_long_delay()
-            await steps.settle(self._runtime)
-
-    def _warn_of_running_step(self) -> None:
-        """A race and a `gather` look the same from here, and only the race is wrong. So this only states the order."""
-        context, warned = self._journal.context, self._journal.store.warned_handlers
-        if context.handler not in warned and (names := self._step_names()):
-            warned.add(context.handler)
-            context._warn(
-                f'the wait "{self._name}" begins only after the step "{names[0]}" has ended, so it never wins a race '
-                "against that step: await them in turn, or use start and select for a race. "
-                "To limit a step, give it the option timeout"
-            )
+            await until_step_ends()
 
     def _report_long_delay(self) -> None:
         describe = self._journal.describe_held_up_wait
@@ -79,6 +101,20 @@ class WaitGate:
 
     def _step_names(self) -> list[str]:
         return sorted(step.name for step in self._journal.steps.active() if not step.is_start)
+
+
+async def after_open_wait(step: RunningStep, journal: Journal, runtime: Runtime) -> None:
+    """Call it when a step's function has ended. Returns once the open wait has had its chance to win."""
+    if journal.can_race:
+        if journal.open_wait is None and journal.expects_wait:
+            # A step that never yields ends before the task of the wait beside it has started.
+            await runtime.let_other_tasks_run()
+        await journal.finish_replays(runtime)
+        if (wait := journal.open_wait) is not None:
+            await runtime.wait(wait.hold(step))
+            # The handler reacts first to a wait that has won.
+            await let_siblings_run(journal, runtime)
+    step.has_outcome_under_way = True
 
 
 async def let_siblings_run(journal: Journal, runtime: Runtime) -> None:

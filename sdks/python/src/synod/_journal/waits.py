@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Iterable
 from datetime import timedelta
 from functools import partial
@@ -18,6 +19,7 @@ from synod._journal.entries import (
     Write,
 )
 from synod._journal.journal import Journal, Thrown
+from synod._journal.open_wait import OpenWait
 from synod._journal.runtimes import Runtime
 from synod._journal.wait_gate import WaitGate
 from synod.durable.errors import SignalRejected, SignalTimedOut
@@ -85,25 +87,66 @@ async def wait(
     """Returns the entry of a wait that is over, or its cancellation. Suspends the job if the wait is not over."""
     entry = await journal.outcome_of(name, kind, stored, runtime)
     if entry is None:
-        gate = WaitGate(name, journal, runtime)
-        journal.start_wait(name)
+        if journal.open_wait is not None:
+            # The handler may just have cancelled the task of a wait that has lost a race.
+            await runtime.let_other_tasks_run()
+        open_wait = journal.start_wait(name)
         try:
-            await gate.until_open(warns=True)
-            if stored is None:
-                journal.warn_of_unused_entries()
-            entry = await begin()
-            if entry.state == "waiting":
-                # A parallel branch may have started a step while the write was on its way.
-                await gate.until_open()
-                journal.suspend(name)
-                journal.raise_if_left()
-            entry = await journal.with_stored_results(entry, runtime)
+            entry = await _until_over(open_wait, stored is None, begin, journal, runtime)
+            journal.unused_wait_names.discard(open_wait.name)
+        except asyncio.CancelledError:
+            journal.withdraw(open_wait.name)
+            raise
         finally:
-            journal.end_wait()
+            journal.end_wait(open_wait)
+    elif journal.can_race and stored is not None and not entry.is_cancelled and name == journal.store.entries[-1].name:
+        await _await_repeated_step(name, journal, runtime)
     if entry.is_cancelled:
         return journal.throw(entry, journal.clean_up.begin())
     journal.last_result_name = name
     return entry
+
+
+async def _until_over(
+    wait: OpenWait, is_new: bool, begin: Callable[[], Awaitable[Entry]], journal: Journal, runtime: Runtime
+) -> Entry:
+    """Sends the wait's write, and repeats it whenever steps have ended. Suspends the job once nothing else is left."""
+    gate = WaitGate(wait, journal, runtime)
+    while True:
+        await gate.until_due()
+        ended_count = wait.held_count
+        if wait.has_begun and not ended_count:
+            journal.suspend(wait.name)
+            journal.raise_if_left()
+        if is_new and not wait.has_begun:
+            journal.warn_of_unused_entries()
+        if journal.can_race and journal.steps.active():
+            wait.is_raced = True
+            journal.unused_wait_names.add(wait.name)
+        entry = await begin()
+        wait.has_begun = True
+        if entry.state != "waiting":
+            break
+        wait.release(ended_count)
+    entry = await journal.with_stored_results(entry, runtime)
+    if wait.is_raced:
+        await gate.until_turn()
+    return entry
+
+
+async def _await_repeated_step(name: str, journal: Journal, runtime: Runtime) -> None:
+    """If a wait has ended after a worker was lost, the interrupted step runs again, and ends first as it would have."""
+    # A parallel task gets one turn to come to its step.
+    if runtime.loop is not None:
+        await runtime.sleep(0)
+    if journal.open_wait is not None or not journal.steps.has_step_at_work():
+        return
+    open_wait = journal.start_wait(name)
+    open_wait.is_raced = True
+    try:
+        await WaitGate(open_wait, journal, runtime).until_turn()
+    finally:
+        journal.end_wait(open_wait)
 
 
 async def send(write: Write, journal: Journal, runtime: Runtime) -> Entry:

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 
+from synod import models
 from synod._journal import limits
 from synod._journal.entries import Child, Entry, StepWrite, StoredError, StoredMessage, Winner
 from synod.errors import InvalidArgumentError
@@ -43,6 +44,8 @@ class JournalRecord:
     kept_signals: dict[str, Signal] = field(default_factory=dict)
     """The signals that no `wait_for_signal` has taken. They came early, or only selects have got them."""
     waits_for: str | None = None
+    raced_names: set[str] = field(default_factory=set)
+    """The waits that were open beside steps. Those steps may follow them, although the handler has not gone on."""
     mailbox: list[MailboxMessage] = field(default_factory=list)
     has_secret_messages: bool = False
     """Whether a cluster would keep the data of all messages out of its value store."""
@@ -156,13 +159,41 @@ class JournalRecord:
             # As much data as one mailbox holds is exempt from the journal's limit.
             data_bytes = sum(limits.utf8_size(message.data) for each in entries for message in each.messages)
             used_bytes += max(0, data_bytes - limits.MAX_MAILBOX_BYTES)
-        return self.max_bytes - used_bytes
+        # As in a cluster, the limit grows by what started calls take besides their outcomes.
+        name_bytes = sum(limits.utf8_size(each.name) for each in entries if each.kind == "start")
+        error_bytes = sum(_size_of_error(each) for each in entries if each.kind == "start")
+        return self.max_bytes + 3 * name_bytes + 2 * error_bytes - used_bytes
 
     def end_wait(self, entry: JournalEntry, error: JournalError | None = None) -> None:
         state: JournalEntryState = "succeeded" if error is None else "failed"
         self.entries[entry.name] = replace(entry, state=state, error=error, finished_at=now())
         if self.waits_for == entry.name:
             self.waits_for = None
+
+    def time_out(self, entry: JournalEntry) -> None:
+        """Ends a wait as the end of its time does."""
+        if entry.kind == "signal":
+            message = f"the signal {entry.name} didn't come in time"
+            self.end_wait(entry, JournalError(type="SignalTimedOut", message=message))
+        elif entry.kind == "select":
+            self.end_wait(replace(entry, winner=models.Winner(kind="timeout")))
+        else:
+            self.end_wait(entry)
+
+    def keep_last(self, wait: JournalEntry) -> None:
+        """Keeps a wait that is open beside steps behind the outcomes that the handler gets first."""
+        self.put_last(wait)
+        self.raced_names.add(wait.name)
+
+    def withdraw(self, name: str) -> None:
+        """Removes a wait whose outcome the handler will never get, and leaves its signal or messages for later."""
+        wait = self.entries.get(name)
+        if wait is None or not (wait.signal or wait.messages):
+            return
+        if wait.kind == "signal" and (signal := self.signal_of(name)):
+            self.kept_signals[name] = signal
+        self.mailbox[:0] = wait.messages
+        del self.entries[name]
 
     def deliver(self, entry: JournalEntry, signal: Signal) -> None:
         error = None
@@ -277,6 +308,10 @@ def now() -> datetime:
 def _stored_error(holder: JournalEntry | CalledJob) -> StoredError | None:
     error = holder.error
     return None if error is None else StoredError(error.type, error.message, error.details)
+
+
+def _size_of_error(entry: JournalEntry) -> int:
+    return 0 if entry.error is None else limits.utf8_size(entry.error.type + entry.error.message)
 
 
 def _result_sizes(entry: JournalEntry) -> list[int]:

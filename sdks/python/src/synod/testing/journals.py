@@ -26,6 +26,7 @@ from synod._journal.entries import (
     SignalWrite,
     SleepWrite,
     StepWrite,
+    WithdrawnWrite,
     Write,
     answered,
 )
@@ -79,8 +80,7 @@ class _Store:
     pending_patches: Collection[str]
     may_have_unrecorded_step: bool
     published_position: int
-    warned_handlers: set[str]
-    version: int = 3
+    version: int = 4
     skipped_back_off_ms: float = limits.MAX_BACK_OFF_IN_PLACE_MS
     stored_results: StoredResults | None = None
     is_in_fork: bool = False
@@ -105,7 +105,6 @@ class InMemoryJournals(InMemoryWorkflows):
         super().__init__(handlers)
         self._interrupt_steps = interrupt_steps
         self._records: dict[str, JournalRecord] = {}
-        self._warned_handlers: set[str] = set()
 
     def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
         with self._lock:
@@ -124,7 +123,6 @@ class InMemoryJournals(InMemoryWorkflows):
                 pending_patches=set(record.pending_patches),
                 may_have_unrecorded_step=record.may_have_unrecorded_step,
                 published_position=record.published_position,
-                warned_handlers=self._warned_handlers,
             )
             running.context._journal = create_guarded_journal(running.context, store)
             return running
@@ -181,10 +179,14 @@ class InMemoryJournals(InMemoryWorkflows):
                 self._apply_write(job_id, attempt, write)
             except Refused as refusal:
                 return Answer("refused", str(refusal))
-            self._publish(job_id)
-            if isinstance(write, PublishWrite | PatchWrite):
-                return Answer("accepted")
             record = self._records[job_id]
+            if wait := record.entries.get(getattr(write, "open_wait", "")):
+                record.keep_last(wait)
+                if wait.name == write.name and wait.state == "waiting" and wait.until and wait.until <= now():
+                    record.time_out(wait)
+            self._publish(job_id)
+            if isinstance(write, PublishWrite | PatchWrite | WithdrawnWrite):
+                return Answer("accepted")
             entry = record.entries[write.name]
             call = record.winning_call(entry)
             job = self._jobs[job_id]
@@ -205,6 +207,8 @@ class InMemoryJournals(InMemoryWorkflows):
             record.publish(write.value, write.position)
         elif isinstance(write, PatchWrite):
             record.add_patch(write.name, is_patched=write.is_patched)
+        elif isinstance(write, WithdrawnWrite):
+            record.withdraw(write.name)
         elif isinstance(write, CaughtWrite):
             record.entries[write.name] = replace(record.entries[write.name], caught=True)
         elif stored is not None and stored.state in ("succeeded", "failed"):

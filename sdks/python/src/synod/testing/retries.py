@@ -193,7 +193,7 @@ def _keeps_undone_work(job: Job, record: JournalRecord, plan: JournalRetry, opti
 
 
 def _plan_of(job: Job, record: JournalRecord, options: RetryOptions) -> JournalRetry:
-    dropped = _cut_names(job, record, options) or _names_to_reopen(list(record.entries.values()))
+    dropped = _cut_names(job, record, options) or _names_to_reopen(record)
     remaining = [entry for entry in record.entries.values() if entry.name not in dropped]
     resumes_clean_up = any(entry.cancelled and not is_start(entry) for entry in remaining)
     starts = [entry for entry in remaining if is_start(entry) and not (entry.cancelled and resumes_clean_up)]
@@ -244,8 +244,9 @@ def _keep_starts(job: Job, record: JournalRecord, plan: JournalRetry) -> None:
             record.entries[start.name] = replace(start, state="waiting", error=None, cancelled=None, finished_at=None)
 
 
-def _names_to_reopen(entries: list[JournalEntry]) -> list[str]:
+def _names_to_reopen(record: JournalRecord) -> list[str]:
     """Names the failures after which the handler has not gone on, and a wait that the job's end has cut short."""
+    entries = list(record.entries.values())
     has_begun_clean_up = any(entry.cancelled and entry.caught for entry in entries)
 
     def is_reopened(entry: JournalEntry) -> bool:
@@ -259,7 +260,7 @@ def _names_to_reopen(entries: list[JournalEntry]) -> list[str]:
             return False
         if entry.kind == "step":
             return entry.state == "failed" and entry.tries is not None
-        return entry.kind != "sleep" and entry is entries[-1]
+        return entry.kind != "sleep" and (entry is entries[-1] or entry.name in record.raced_names)
 
     return [entry.name for entry in entries if is_reopened(entry)]
 

@@ -17,6 +17,9 @@ def begin_select(record: JournalRecord, select: JournalEntry) -> None:
                 f"{select.name!r} names the signal {name!r}, whose own wait has ended without it: "
                 "use a new name, or only selects for that signal"
             )
+    for earlier in list(record.entries.values()):
+        if earlier.calls and earlier.winner and earlier.winner.kind != "call":
+            record.entries[earlier.name] = replace(earlier, calls=[])
     record.put_last(select)
     for name in select.signals:
         record.used_signals.pop(name, None)

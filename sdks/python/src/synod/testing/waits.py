@@ -12,11 +12,9 @@ from synod.errors import ConflictError, InvalidArgumentError, WaitTimeoutError
 from synod.models import (
     Job,
     JournalEntry,
-    JournalError,
     Signal,
     SignalOptions,
     SignalResult,
-    Winner,
 )
 from synod.testing.clean_ups import is_cleaning_up
 from synod.testing.jobs import needs_cluster
@@ -177,13 +175,8 @@ class InMemoryWaits(InMemorySuccessors):
         if entry.kind == "step":
             record.entries[entry.name] = replace(entry, until=None)
             record.waits_for = None
-        elif entry.kind == "signal":
-            message = f"the signal {entry.name} didn't come in time"
-            record.end_wait(entry, JournalError(type="SignalTimedOut", message=message))
-        elif entry.kind == "select":
-            record.end_wait(replace(entry, winner=Winner(kind="timeout")))
         else:
-            record.end_wait(entry)
+            record.time_out(entry)
         self._publish(job.job_id)
 
     def _give_signal(self, job_id: str, name: str, signal: Signal, *, has_new_key: bool) -> SignalResult:

@@ -22,7 +22,7 @@ export class HeldUpWaits implements Safeguard {
       const stepNames = durableRun?.runningStepNames ?? [];
       if (stepNames.length === 0 || this.clock.monotonicMs() - wait.sinceMs < WARN_AFTER_MS) continue;
       this.reportedWaits.add(wait);
-      const message = `the wait "${wait.name}" of the handler ${handlerName} has been held up for ${WARN_AFTER_MS / 1_000} s by ${describeSteps(stepNames)}. A wait begins only when no step runs, so a step must not await a wait: it would never end. A step that is only slow needs no change`;
+      const message = `the wait "${wait.name}" of the handler ${handlerName} has been held up for ${WARN_AFTER_MS / 1_000} s by ${describeSteps(stepNames)}. The handler gets a wait's outcome when a step ends or none runs, so a step must not await a wait: it would never end. A step that is only slow needs no change`;
       attempt.log(message);
       warnAs('held-up-waits', 'SYNOD_WAIT_HELD_UP', handlerName, message);
     }

@@ -10,7 +10,7 @@ import { CalledCharges } from '../../../model/tables/backlog/called-charges.js';
 import { isLeftToSweep } from './cancel-called-jobs.js';
 import { countCalledJobs } from './check-call.js';
 import { awaits } from './record-outcomes.js';
-import { CLEAN_UP_LIMITS, journalLimits } from '../../../model/records/journals/journal-limits.js';
+import { journalLimits } from '../../../model/records/journals/journal-limits.js';
 import { isCancelledOrCleaningUp } from '../../../model/records/jobs/phase.js';
 
 /**
@@ -44,7 +44,7 @@ function checkCaller(state: JobsState, job: JobEntry): void {
   const { journal } = job;
   const calls = journal?.entries.filter(({ children }) => children !== undefined) ?? [];
   if (calls.length === 0) return;
-  const limits = job.terms.cleanUpTimeoutMs === undefined ? journalLimits(journal) : CLEAN_UP_LIMITS;
+  const limits = journalLimits(journal, job.terms.cleanUpTimeoutMs !== undefined);
   assert(countCalledJobs(journal) <= limits.calledJobs, 'C4 a job calls a bounded number of jobs', () => job.jobId);
   // A signal that was accepted, its timeout or a cancellation may take a journal beyond its limit.
   const bounded =

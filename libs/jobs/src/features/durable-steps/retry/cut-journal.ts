@@ -7,7 +7,7 @@ import {
   withoutPublishPosition,
 } from '../../../model/records/journals/journal.js';
 import type { CleanUp, Journal, JournalEntry, KeptSignal } from '../../../model/records/journals/journal.js';
-import { withMailbox } from '../../../model/records/journals/mailbox.js';
+import { withMessagesOf } from '../../../model/records/journals/mailbox.js';
 import { isOpenSelect, isOpenStart, winnersOf } from '../../../model/records/journals/selects.js';
 import { FULL_CLEAN_UPS_LEVEL } from '../../../model/records/feature-levels.js';
 
@@ -122,11 +122,15 @@ function withoutUsedRejections(
   return signals.filter(({ name, signal }) => !wasUsed.has(name) || isUsed.has(name) || !signal.rejected);
 }
 
-/** Reopens the last entry if it is a failed wait that has failed the job. Replaying it would only fail the job again. */
+/**
+ * Reopens the last entry if it is a failed wait that has failed the job. Replaying it would only fail the job again. The
+ * steps and starts that ran beside a raced wait may follow it.
+ */
 function withLastWaitReopened(entries: readonly JournalEntry[]): readonly JournalEntry[] {
-  const last = entries.at(-1);
-  if (last === undefined || last.kind === 'step' || last.kind === 'start' || last.state !== 'failed') return entries;
-  return last.caught || last.cancelled ? entries : [...entries.slice(0, -1), reopened(last)];
+  const last = entries.findLast(({ kind }) => kind !== 'step' && kind !== 'start');
+  if (last?.state !== 'failed' || last.caught || last.cancelled) return entries;
+  if (last !== entries.at(-1) && !last.raced) return entries;
+  return [...entries.filter((entry) => entry !== last), reopened(last)];
 }
 
 function reopened({ error: _error, finishedAtMs: _at, cancelled: _cancelled, ...wait }: JournalEntry): JournalEntry {
@@ -157,13 +161,6 @@ function withNewTries(entry: JournalEntry): JournalEntry {
   if (entry.tries === undefined || entry.state !== 'failed' || entry.caught || entry.cancelled) return entry;
   const { tries: _, ...step } = entry;
   return { ...step, state: 'interrupted' };
-}
-
-/** Returns the messages of removed entries to the mailbox, which may then exceed its limits until they are received. */
-function withMessagesOf(journal: Journal, removed: readonly JournalEntry[]): Journal {
-  const mailbox = [...removed.flatMap(({ messages = [] }) => messages), ...(journal.mailbox ?? [])];
-  mailbox.sort((left, right) => left.order - right.order);
-  return withMailbox(journal, mailbox);
 }
 
 /** What a retry does with one journal. The API's message JournalRetry describes the fields. */

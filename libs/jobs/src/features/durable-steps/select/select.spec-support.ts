@@ -35,6 +35,12 @@ export class SelectDriver extends RetryDriver {
     this.record((this.active ??= this.assign(this.caller, 'w')), ...entries);
   }
 
+  /** Records entries while the handler has not got the outcome of the wait `openWait`. */
+  writesBeside(openWait: string, ...entries: readonly JournalWrite['entry'][]): void {
+    const active = (this.active ??= this.assign(this.caller, 'w'));
+    this.write(...entries.map((entry) => ({ ...active, entry, openWait })));
+  }
+
   tries(entry: JournalWrite['entry']): JournalWriteResult | undefined {
     return this.write({ ...(this.active ??= this.assign(this.caller, 'w')), entry })[0];
   }

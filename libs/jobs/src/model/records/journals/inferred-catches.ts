@@ -19,7 +19,8 @@ export function mayHideStep({ outcome, errorType = '' }: AttemptEnd): boolean {
 
 /**
  * Marks each failed wait as caught if a later entry exists, or if an attempt that may have got the failure may hide a
- * step. Each attempt is checked once. With `isLastExact`, the worker of the last attempt records catches itself.
+ * step. The steps that ran beside a raced wait may follow it anyway. Each attempt is checked once.
+ * With `isLastExact`, the worker of the last attempt records catches itself.
  */
 export function withInferredCatches(journal: Journal, attempts: readonly Attempt[], isLastExact = false): Journal {
   const { entries, checkedAttempt = 0 } = journal;
@@ -34,7 +35,8 @@ export function withInferredCatches(journal: Journal, attempts: readonly Attempt
   return {
     ...journal,
     entries: entries.map((entry) => {
-      const isCaught = isUncaughtWait(entry) && (entry !== entries.at(-1) || mayHaveGoneOn(entry));
+      const isFollowed = entry !== entries.at(-1) && !entry.raced;
+      const isCaught = isUncaughtWait(entry) && (isFollowed || mayHaveGoneOn(entry));
       return isCaught ? { ...entry, caught: true } : entry;
     }),
     checkedAttempt: attempts.at(-1)?.attempt ?? checkedAttempt,

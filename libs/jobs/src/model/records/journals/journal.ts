@@ -130,6 +130,8 @@ const journalEntry = record({
   winner: added(since(18, winner), 'winner'),
   /** Set for a `start` that `cancelCall` or the handler's return has cancelled. A retry doesn't resume its job. */
   abandoned: added(since(18, only(true)), 'abandoned'),
+  /** Set for a wait that was open beside steps. A later entry then doesn't show that the handler has gone on from it. */
+  raced: added(since(19, only(true)), 'raced'),
 });
 /** One durable step or wait of a handler. */
 export type JournalEntry = ValueOf<typeof journalEntry>;
@@ -206,7 +208,7 @@ const patch = record({
 });
 
 export const journal = record({
-  /** The entries, in the order in which they were recorded. No two have the same name. */
+  /** The entries, in the order in which the handler gets their outcomes. No two have the same name. */
   entries: list(journalEntry),
   /** The early signals, in the order of their arrival. Their names and sizes are independent of the entries. */
   keptSignals: list(keptSignal),
@@ -245,6 +247,8 @@ export const journal = record({
   patches: added(since(18, list(patch)), 'patches'),
   /** Set once the handler has used a method of feature level 18. It outlasts the entries, which a restart removes. */
   needsV3: added(since(18, only(true)), 'needsV3'),
+  /** Set once the handler has started or selected a call at feature level 19 or later. See `journalLimits`. */
+  hasRoomForCalls: added(since(19, only(true)), 'hasRoomForCalls'),
 });
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
 export type Journal = ValueOf<typeof journal>;

@@ -83,3 +83,10 @@ export function obstacleToMessages(spec: JobSpec): 'noHandler' | 'atMostOnce' | 
   if (spec.task.kind !== 'handler' || isParent(spec)) return 'noHandler';
   return spec.mode === 'atMostOnce' ? 'atMostOnce' : undefined;
 }
+
+/** Returns the messages of removed entries to the mailbox, which may then exceed its limits until they are received. */
+export function withMessagesOf(journal: Journal, removed: readonly JournalEntry[]): Journal {
+  const mailbox = [...removed.flatMap(({ messages = [] }) => messages), ...(journal.mailbox ?? [])];
+  mailbox.sort((left, right) => left.order - right.order);
+  return withMailbox(journal, mailbox);
+}

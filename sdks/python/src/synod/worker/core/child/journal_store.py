@@ -38,7 +38,6 @@ class JournalWrites:
 
     def __init__(self, link: Link) -> None:
         self.link = link
-        self.warned_handlers: set[str] = set()
         self._numbers = itertools.count(1)
         self._unanswered: dict[int, Future[Answer]] = {}
         self._starts: dict[int, Future[bool]] = {}
@@ -79,7 +78,6 @@ class ClusterStore:
         self.pending_patches: Collection[str] = run.pending_patches
         self.may_have_unrecorded_step = run.may_have_unrecorded_step
         self.published_position = run.published_position
-        self.warned_handlers = writes.warned_handlers
         self.has_clean_up = run.has_clean_up
         self.cleans_up = run.cleans_up
         self.key_is_free = run.key_is_free

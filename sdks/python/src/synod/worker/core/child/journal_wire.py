@@ -20,6 +20,7 @@ from synod._journal.entries import (
     StoredMessage,
     ValueRef,
     Winner,
+    WithdrawnWrite,
     Write,
 )
 from synod.worker.core.session.enum_words import enum_number, enum_word
@@ -38,7 +39,7 @@ def encode_write(write: Write) -> bytes:
 
     The supervisor adds the sequence number and the attempt.
     """
-    message = wire.JournalWrite(name=str.__str__(write.name))
+    message = wire.JournalWrite(name=str.__str__(write.name), open_wait=getattr(write, "open_wait", ""))
     match write:
         case StepWrite():
             error = write.error and wire.JournalError(**write.error._asdict())
@@ -71,6 +72,8 @@ def encode_write(write: Write) -> bytes:
             message.publish.CopyFrom(wire.Publish(value=write.value, position=write.position))
         case PatchWrite():
             message.patch = write.is_patched
+        case WithdrawnWrite():
+            message.withdrawn = True
         case CaughtWrite():
             message.caught = True
         case CancelledWrite():

@@ -35,9 +35,9 @@ class OutgoingCall:
         if payloads and not self._has_store:
             problem = payload_size_problem(max(map(len, payloads)), is_secret=False, has_store=False)
             raise ValueError(f"a payload {problem}")
-        if self._write.is_start:
-            return wire.JournalWrite(name=self.name, start=call).SerializeToString(), payloads
-        return wire.JournalWrite(name=self.name, call=call).SerializeToString(), payloads
+        message = wire.JournalWrite(name=self.name, open_wait=self._write.open_wait)
+        (message.start if self._write.is_start else message.call).CopyFrom(call)
+        return message.SerializeToString(), payloads
 
     def shrink_after(self, answer: Answer) -> bool:
         """Makes the call smaller if the cluster has refused it for its size. Returns whether to send it again."""
