@@ -6503,7 +6503,8 @@ const schema: unknown = {
                     "select",
                     "cancelCall",
                     "publish",
-                    "patch"
+                    "patch",
+                    "withdrawn"
                   ]
                 }
               },
@@ -6567,6 +6568,14 @@ const schema: unknown = {
                 "patch": {
                   "type": "bool",
                   "id": 494
+                },
+                "withdrawn": {
+                  "type": "bool",
+                  "id": 551
+                },
+                "openWait": {
+                  "type": "string",
+                  "id": 550
                 }
               }
             },

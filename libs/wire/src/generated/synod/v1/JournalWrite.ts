@@ -26,7 +26,9 @@ export interface JournalWrite {
   'cancelCall'?: (string) | undefined;
   'publish'?: (_synod_v1_Publish | null) | undefined;
   'patch'?: (boolean) | undefined;
-  'entry'?: "step"|"sleepMs"|"signal"|"call"|"receive"|"caught"|"cancelled"|"start"|"select"|"cancelCall"|"publish"|"patch" | undefined;
+  'openWait'?: (string) | undefined;
+  'withdrawn'?: (boolean) | undefined;
+  'entry'?: "step"|"sleepMs"|"signal"|"call"|"receive"|"caught"|"cancelled"|"start"|"select"|"cancelCall"|"publish"|"patch"|"withdrawn" | undefined;
 }
 
 export interface JournalWrite__Output {
@@ -45,5 +47,7 @@ export interface JournalWrite__Output {
   'cancelCall'?: (string);
   'publish'?: (_synod_v1_Publish__Output | null);
   'patch'?: (boolean);
-  'entry'?: "step"|"sleepMs"|"signal"|"call"|"receive"|"caught"|"cancelled"|"start"|"select"|"cancelCall"|"publish"|"patch";
+  'openWait': (string);
+  'withdrawn'?: (boolean);
+  'entry'?: "step"|"sleepMs"|"signal"|"call"|"receive"|"caught"|"cancelled"|"start"|"select"|"cancelCall"|"publish"|"patch"|"withdrawn";
 }

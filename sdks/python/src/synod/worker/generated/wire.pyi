@@ -365,7 +365,9 @@ class JournalWrite(Message):
     cancel_call: str
     publish: Publish
     patch: bool
-    def __init__(self, *, sequence: int | None = ..., attempt: AttemptRef | None = ..., name: str | None = ..., step: StepOutcome | None = ..., sleep_ms: int | None = ..., signal: SignalWait | None = ..., call: Call | None = ..., receive: Receive | None = ..., caught: bool | None = ..., cancelled: int | None = ..., start: Call | None = ..., select: Select | None = ..., cancel_call: str | None = ..., publish: Publish | None = ..., patch: bool | None = ...) -> None: ...
+    withdrawn: bool
+    open_wait: str
+    def __init__(self, *, sequence: int | None = ..., attempt: AttemptRef | None = ..., name: str | None = ..., step: StepOutcome | None = ..., sleep_ms: int | None = ..., signal: SignalWait | None = ..., call: Call | None = ..., receive: Receive | None = ..., caught: bool | None = ..., cancelled: int | None = ..., start: Call | None = ..., select: Select | None = ..., cancel_call: str | None = ..., publish: Publish | None = ..., patch: bool | None = ..., withdrawn: bool | None = ..., open_wait: str | None = ...) -> None: ...
 
 class JournalWrites(Message):
     writes: Sequence[JournalWrite]
