@@ -1,6 +1,5 @@
 """A replay takes the path that the handler took before, or its log says why it may not have."""
 
-import asyncio
 from contextlib import suppress
 from datetime import timedelta
 from typing import Any

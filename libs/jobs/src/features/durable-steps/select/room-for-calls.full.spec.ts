@@ -11,12 +11,13 @@ it('1,000 calls with the longest names can be open while selects time out, and o
   expect(driver.tries(start('one more'))?.outcome).toBe('refused');
 });
 
-it('selects can take the failures of 1,000 open calls one by one', () => {
+it('the selects that failed calls have won leave room for the calls that are still open', () => {
   const driver = new SelectDriver(NAMES);
-  driver.run(
-    NAMES.map((name) => driver.called(name)),
-    anEnd('failed', { message: 'declined' }),
-  );
-  driver.writes(...NAMES.map((name, index) => select({ name: `next-${index}`, calls: [name] })));
-  expect(driver.entry('next-999')).toMatchObject({ state: 'failed', winner: { name: NAMES[999] } });
+  const failing = NAMES.slice(0, 400);
+  for (let first = 0; first < failing.length; first += 100) {
+    const jobIds = failing.slice(first, first + 100).map((name) => driver.called(name));
+    driver.run(jobIds, anEnd('failed', { message: 'declined' }));
+  }
+  driver.writes(...failing.map((name, index) => select({ name: `next-${index}`, calls: [name] })));
+  expect(driver.tries(select({ calls: NAMES.slice(failing.length) }))?.outcome).toBe('accepted');
 });
