@@ -76,7 +76,8 @@ export class AttemptRuns {
       isCancelled: () => attempt.state.stop?.cause === 'cancelled',
       leavesCleanUpToNextAttempt: () =>
         journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.state.stop?.isForced,
-      isFinalFailure: (end) =>
+      endsLastRetry: (end) =>
+        (attempt.failures ?? 0) > 0 &&
         end.outcome === 'ATTEMPT_STATE_FAILED' &&
         attempt.deferral === undefined &&
         !attempt.retries.isRetriedAfter(end),

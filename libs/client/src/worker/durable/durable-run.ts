@@ -211,7 +211,7 @@ export class DurableRun implements DurableProgress {
     const { publisher } = this.state;
     const isSuccess = end.outcome === 'ATTEMPT_STATE_SUCCEEDED';
     const isInterrupted = end.outcome === 'ATTEMPT_STATE_LOST' || end.errorType === 'givenBack';
-    if (isSuccess || (hasThrown && this.host.isFinalFailure(end))) publisher.send();
+    if (isSuccess || (hasThrown && this.host.endsLastRetry(end))) publisher.send();
     else if (isInterrupted) publisher.sendIfNew();
     else publisher.sendUnlessReplaying();
     publisher.drop();

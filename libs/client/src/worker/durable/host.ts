@@ -63,8 +63,8 @@ export interface DurableHost extends StepOwner {
   isCancelled(): boolean;
   /** Whether another attempt cleans up if this attempt is cancelled. */
   leavesCleanUpToNextAttempt(): boolean;
-  /** Whether this report says that the handler's error has ended the job. */
-  isFinalFailure(end: WireAttemptEndInput): boolean;
+  /** Whether earlier tries have failed, and this report's error ends the job. */
+  endsLastRetry(end: WireAttemptEndInput): boolean;
   monotonicMs(): number;
   /** A lower bound for the cluster's time, in Unix milliseconds. Known only if the journal has entries. */
   clusterTimeMs(): number;

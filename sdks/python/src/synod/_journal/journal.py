@@ -619,18 +619,18 @@ class Journal:
 
     def _send_last_value(self, has_succeeded: bool, error: BaseException | None) -> None:
         """An attempt that was interrupted may have stopped in the middle of what an earlier attempt has published."""
-        if has_succeeded or self.restart_payload is not None or self._is_final_failure(error):
+        if has_succeeded or self.restart_payload is not None or self._ends_last_retry(error):
             self.publisher.send()
         elif self.has_entries_ahead or self.context._cancel_reason not in (None, "cancelled", "timed_out"):
             self.publisher.send_if_new()
         else:
             self.publisher.send()
 
-    def _is_final_failure(self, error: BaseException | None) -> bool:
-        """Whether the handler's own error ends the job."""
+    def _ends_last_retry(self, error: BaseException | None) -> bool:
+        """Whether earlier tries have failed, and the handler's own error now ends the job."""
         if not isinstance(error, Exception) or not isinstance(self._exit(), HandlerEnded):
             return False
-        return not self.context.will_retry(error)
+        return bool(self.context.failures) and not self.context.will_retry(error)
 
     async def _fail_soft_timeout_try(self, runtime: Runtime) -> None:
         """A SoftTimeout that the handler has not handled fails the try that it has hit, instead of the attempt."""
