@@ -15,7 +15,7 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
   const hasSucceeded = outcome === 'ATTEMPT_STATE_SUCCEEDED';
   Object.assign(attempt, rest, { state: outcome });
   if (mayHaveLostStep(end)) journal.mayHaveUnrecordedStep = true;
-  else if (suspendedOn !== undefined) journal.mayHaveUnrecordedStep = false;
+  else if (suspendedOn !== undefined) journal.settlePath();
   if (job.cleanUp && !hasSucceeded) {
     if (!isCleaningUp(found)) return 'JOB_STATE_CANCELLED';
     if (!found.attemptCleansUp)
@@ -25,7 +25,7 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
   const reopened = isConsumerReturn ? reopenLastReceive(journal) : undefined;
   if (reopened !== undefined) {
     Object.assign(attempt, suspensionOutcome(reopened), { result: Buffer.alloc(0), resultRef: null });
-    journal.pendingPatches.clear();
+    journal.settlePath();
   }
   if (restart) Object.assign(attempt, restartOutcome(journal.restarts));
   if (end.snoozeMs !== undefined) Object.assign(attempt, snoozeOutcome(spec, found.snoozes++));

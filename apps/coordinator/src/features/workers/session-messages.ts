@@ -87,7 +87,7 @@ export function* assignmentMessages(
       if (journals !== undefined && spec.task.kind === 'handler') {
         const { scopePrefix, version, nowMs, cleansUpAfterTimeout } = journals;
         const scope = `${scopePrefix}/${view.journalScope(active)}`;
-        const mayHaveUnrecordedStep = version === 3 && view.mayHaveUnrecordedStep(active);
+        const mayHaveUnrecordedStep = version >= 3 && view.mayHaveUnrecordedStep(active);
         support = { scope, version, nowMs, cleansUpAfterTimeout, mayHaveUnrecordedStep };
       }
       wire = assignmentToWire(attempt, before, acceptsRetryAdvice, support);

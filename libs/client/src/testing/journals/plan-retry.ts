@@ -83,8 +83,7 @@ export function planRetry({ job, spec, journal }: TestJob, { fromEntry, fresh = 
     journal.roomFactor = 1;
     if (isCut) {
       journal.scope = randomUUID();
-      journal.pendingPatches.clear();
-      journal.mayHaveUnrecordedStep = false;
+      journal.settlePath();
     }
     for (const { jobId } of abandoned.flatMap(({ children }) => children)) journal.abandonedJobIds.add(jobId);
     forgetRejections(journal, entries);

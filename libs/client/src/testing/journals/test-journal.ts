@@ -107,9 +107,15 @@ export class TestJournal {
       return `with "${entry.name}", the job's journal would take ${bytes} bytes, and the limit is ${maxBytes}: keep large data in a store, and return its address`;
     }
     this.entries = entries;
-    this.mayHaveUnrecordedStep = entry.state === 'JOURNAL_ENTRY_STATE_INTERRUPTED';
-    if (!this.mayHaveUnrecordedStep) this.pendingPatches.clear();
+    if (entry.state === 'JOURNAL_ENTRY_STATE_INTERRUPTED') this.mayHaveUnrecordedStep = true;
+    else if (entry.kind === 'JOURNAL_ENTRY_KIND_STEP') this.settlePath();
     return undefined;
+  }
+
+  /** Call this when the entries show all steps that count: a step was recorded, or the job waits or starts over. */
+  settlePath(): void {
+    this.pendingPatches.clear();
+    this.mayHaveUnrecordedStep = false;
   }
 
   /** As in a cluster, the limit grows by what started calls take besides their outcomes. */
@@ -151,8 +157,7 @@ export class TestJournal {
     for (const entry of this.entries) if (entry.signal) this.usedSignals.set(entry.winner?.name ?? entry.name, entry);
     for (const name of winnersOf(this.entries, 'WINNER_KIND_SIGNAL')) this.keptSignals.delete(name);
     this.patches.clear();
-    this.pendingPatches.clear();
-    this.mayHaveUnrecordedStep = false;
+    this.settlePath();
     this.publishedPosition = '0';
     this.entries = [];
     this.scope = randomUUID();

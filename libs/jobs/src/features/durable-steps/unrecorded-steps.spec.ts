@@ -114,6 +114,14 @@ it('a true answer is pending until an entry with an outcome follows it', () => {
   expect(driver.pendingPatches(jobId)).toEqual([]);
 });
 
+it('a wait that begins beside a step leaves a true answer pending', () => {
+  const driver = new PatchDriver();
+  const jobId = driver.submitOne(ORDER);
+  const attempt = driver.assign(jobId, 'w');
+  driver.write({ ...attempt, entry: TAX }, { ...attempt, entry: NAP, openWait: 'nap' });
+  expect(driver.pendingPatches(jobId)).toEqual(['tax']);
+});
+
 it('a retry from an earlier entry ends a pending patch, because steps then come before it', () => {
   const driver = new PatchDriver();
   const jobId = driver.submitOne(ORDER);

@@ -7,15 +7,13 @@ import { mayHideStep } from '../../model/records/journals/inferred-catches.js';
 import { MAX_KEPT_ATTEMPTS } from '../../model/records/options.js';
 import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import type { ActiveAttempt } from '../../model/storage/attempt-entry.js';
-import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { Parents } from '../../model/tables/jobs/parents.js';
 import { lastRetryInScope } from './retry-stamp.js';
 
 /** Whether an earlier attempt may have run a step after the last outcome that the job's journal has recorded. */
 export function mayHaveUnrecordedStep({ jobs, parents }: JobsState, active: ActiveAttempt): boolean {
-  const { jobId, attempt, part, journal } = active;
+  const { jobId, attempt, part } = active;
   if (attempt === 1 && !isRerun(parents, part)) return false;
-  if (journal?.entries.at(-1)?.state === 'interrupted') return true;
   const job = jobs.peek(jobId);
   if (job === undefined) return false;
 
@@ -24,8 +22,10 @@ export function mayHaveUnrecordedStep({ jobs, parents }: JobsState, active: Acti
   for (const { attempt: number, assignedAtMs, end } of job.attempts.toReversed()) {
     if (end === undefined) continue;
     if (assignedAtMs < newKeysAtMs) return false;
-    if (mayHaveLostStep(end)) return true;
-    if (end.restarted || end.suspendedOn !== undefined || hasRecorded(job, number)) return false;
+    if (end.restarted || end.suspendedOn !== undefined) return false;
+    const steps = job.journal?.entries.filter((entry) => entry.kind === 'step' && entry.attempt === number) ?? [];
+    if (mayHaveLostStep(end) || steps.some(({ state }) => state === 'interrupted')) return true;
+    if (steps.length > 0) return false;
   }
 
   // The record lacks the job's oldest attempts, and those of a child's earlier job.
@@ -36,10 +36,6 @@ export function mayHaveUnrecordedStep({ jobs, parents }: JobsState, active: Acti
 /** A step's result is also lost if it can't be stored. */
 function mayHaveLostStep(end: AttemptEnd): boolean {
   return mayHideStep(end) || end.waitsForValueStore === true || end.errorType === 'DurableStepError';
-}
-
-function hasRecorded({ journal }: JobEntry, attempt: number): boolean {
-  return journal?.entries.some((entry) => entry.attempt === attempt && entry.state !== 'interrupted') === true;
 }
 
 /** Whether a child may have had an earlier job. A large array doesn't remember that for each of its tasks. */

@@ -69,7 +69,7 @@ function applyWrite(state: JobsState, entry: EntryContext, workerId: string, wri
     return refusedWrite('durable steps run a handler again, which mode atMostOnce forbids: choose another mode');
   }
   const { revision, journal: before } = job;
-  const result = applyToJournal(state, entry, job, attempt, written);
+  const result = applyToJournal(state, entry, job, attempt, write);
   keepOpenWaitLast(state, entry, job, write, before);
   const { journal } = job;
   if (journal !== undefined && !journal.needsV3 && V3_KINDS.has(kindOf(written))) {
@@ -90,7 +90,7 @@ function applyToJournal(
   entry: EntryContext,
   job: JobEntry,
   attempt: AttemptEntry,
-  written: JournalWrite['entry'],
+  { entry: written, openWait }: JournalWrite,
 ): JournalWriteResult {
   if (written.kind === 'publish') return publish(state, entry, job, written);
   if (written.kind === 'patch') return recordPatch(state, job, written);
@@ -114,7 +114,8 @@ function applyToJournal(
   }
   if (kind === 'start' || kind === 'select' || kind === 'cancelCall') makeRoomForCalls(state, job, written.name);
   const result = record(state, entry, job, attempt, written, stored);
-  if (stored === undefined) settlePatches(state, job, written.name);
+  // A wait that begins beside a step says nothing about that step, and older code may have the same wait.
+  if (stored === undefined && written.name !== openWait) settlePatches(state, job, written.name);
   if (phaseOf(job) === 'interrupting') cancelWaitingEntries(state, entry, job);
   const wait = written.kind === 'step' ? undefined : findEntry(job.journal, written.name);
   if (wait !== undefined) finishWaitIfDue(state, entry, job, wait);

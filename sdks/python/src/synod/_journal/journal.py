@@ -461,8 +461,9 @@ class Journal:
             self._apply(write.name, answer.result())
             applied.set_result(answer.result())
 
-        if not isinstance(write, CaughtWrite | CancelledWrite | PatchWrite):
+        if isinstance(write, StepWrite):
             self.patches.may_have_unrecorded_step = False
+        if not isinstance(write, CaughtWrite | CancelledWrite | PatchWrite):
             # No replay writes a value that was published before a recorded entry, so it must be stored first.
             self.publisher.send(is_joined=True)
         wait = self.open_wait

@@ -139,7 +139,7 @@ class JournalRecord:
             self.pending_patches.add(name)
 
     def settle_path(self) -> None:
-        """Call it when the entries show all steps that count, because one was added or the job starts over."""
+        """Call it when the entries show all steps that count: a step was recorded, or the job waits or starts over."""
         self.pending_patches.clear()
         self.may_have_unrecorded_step = False
 

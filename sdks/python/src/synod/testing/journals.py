@@ -134,7 +134,7 @@ class InMemoryJournals(InMemoryWorkflows):
             if attempt.state in ("cancelled", "timedOut") or attempt.error_type == "DurableStepError":
                 record.may_have_unrecorded_step = True
             elif name:
-                record.may_have_unrecorded_step = False
+                record.settle_path()
             attempt = super()._end(job_id, attempt, is_retried=is_retried)
             if name and self._jobs[job_id].state == "ready" and record.entries[name].state == "waiting":
                 record.waits_for = name
@@ -222,7 +222,8 @@ class InMemoryJournals(InMemoryWorkflows):
             if record.entries[write.name].state == "interrupted":
                 record.may_have_unrecorded_step = True
             else:
-                record.settle_path()
+                if isinstance(write, StepWrite):
+                    record.settle_path()
                 self._update(job_id, failed_attempts=0)
         elif isinstance(write, CallWrite):
             self._create_children(job_id, write)
