@@ -130,7 +130,8 @@ describe('the repeat of a write', () => {
   });
 
   it('of a bulk retry leaves a job that has ended again, and retries the jobs that its first try has not changed', async () => {
-    const [first, second] = [await cancelledJob(), await bench.submit(JOB)];
+    const first = await cancelledJob();
+    const second = await bench.submit(JOB);
     const send = await begin([
       'POST',
       '/v1/jobs:retry',
