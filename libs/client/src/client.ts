@@ -26,7 +26,7 @@ import {
   checkSecurityOptions,
 } from './arguments/client-rules.js';
 import { AccessClient } from './admin/access.js';
-import { addressesOr, refuseSingleAddress } from './connection/addresses.js';
+import { addressesOr } from './connection/addresses.js';
 import { allJobsOf, stepJobsOf } from './specs/inner-jobs.js';
 import { Bundles } from './submit/bundles.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './connection/calls.js';
@@ -165,7 +165,7 @@ export interface SynodClientModules {
   readonly minTryMs?: number | undefined;
   /** The command line's own source of identity tokens. */
   readonly identity?: Identity | undefined;
-  /** Set by the backend of another library, which has further options, and its own rules for duplicates. */
+  /** Set by the backend of another library, which has its own rules for duplicates. */
   readonly isAdapter?: boolean;
 }
 
@@ -298,10 +298,9 @@ export class SynodClient {
     options: SynodClientOptions = {},
     { time = systemTime, channels, minTryMs, identity, isAdapter = false }: SynodClientModules = {},
   ) {
-    refuseSingleAddress(options);
-    if (!isAdapter) checkClientOptions(options);
+    checkClientOptions(options);
     checkSecurityOptions(options.security ?? undefined);
-    this.checkAnswer = isAdapter ? (submitted) => submitted : refuseOwnDuplicate;
+    this.checkAnswer = isAdapter ? (_specs, submitted) => submitted : refuseOwnDuplicate;
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
     this.submitMiddleware = checkedMiddleware('submitMiddleware', options.submitMiddleware);
     const addresses = channels?.addresses ?? addressesOr(options.addresses);
@@ -336,11 +335,11 @@ export class SynodClient {
    * messages, but each call succeeds or fails on its own.
    */
   submit(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
-    if (this.submitMiddleware === undefined) return this.checkAnswer(this.sendJob(spec, options));
+    if (this.submitMiddleware === undefined) return this.checkAnswer([spec], this.sendJob(spec, options));
     return submitWithMiddleware(this.submitMiddleware, {
       specs: [spec],
       idempotencyKey: options?.idempotencyKey,
-      send: ([job]) => this.checkAnswer(this.sendJob(job as JobSpec, options)),
+      send: (jobs) => this.checkAnswer(jobs, this.sendJob(jobs[0] as JobSpec, options)),
       jobIdsOf: ({ jobId }) => [jobId],
     });
   }
@@ -383,11 +382,11 @@ export class SynodClient {
 
   private submitJobs(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
     if (Array.isArray(specs) && specs.length === 0) return Promise.resolve([]);
-    if (this.submitMiddleware === undefined) return this.checkAnswer(this.sendJobs(specs, options));
+    if (this.submitMiddleware === undefined) return this.checkAnswer(specs, this.sendJobs(specs, options));
     return submitWithMiddleware(this.submitMiddleware, {
       specs,
       idempotencyKey: options?.idempotencyKey,
-      send: (jobs) => this.checkAnswer(this.sendJobs(jobs, options)),
+      send: (jobs) => this.checkAnswer(jobs, this.sendJobs(jobs, options)),
       jobIdsOf,
     });
   }

@@ -1,6 +1,11 @@
 import { services, type WireJobSpecInput } from '@synod/wire';
-import { rejectBadArguments, throwOnBadArguments } from './arguments/check-arguments.js';
-import { CLIENT_CALLS, CLIENT_CALLS_WITHOUT_PROMISE, SUBMITTER_CALLS } from './arguments/client-rules.js';
+import { rejectBadArguments, throwOnBadArguments, type ArgumentRule } from './arguments/check-arguments.js';
+import {
+  checkTestClientOptions,
+  CLIENT_CALLS,
+  CLIENT_CALLS_WITHOUT_PROMISE,
+  SUBMITTER_CALLS,
+} from './arguments/client-rules.js';
 import type { CallOptions } from './connection/calls.js';
 import { SynodClient } from './client.js';
 import type { CancelOptions, RetryOptions, SubmitOptions } from './client.js';
@@ -39,7 +44,6 @@ import type { JobSpec, LogOptions } from './types.js';
 import type { WaitOptions } from './waiting/wait.js';
 import type { WorkerEvents } from './worker/core/attempt-events.js';
 import { handlersByName, type WorkerHandlers } from './worker/handlers/handlers.js';
-import { checkOptionNames } from './worker/option-names.js';
 import { testClientSafeguards, type SafeguardName } from './worker/safeguards/all.js';
 
 export interface TestClientOptions {
@@ -56,14 +60,6 @@ export interface TestClientOptions {
   /** The safeguards to turn off, as in a `SynodWorker`. */
   readonly disableSafeguards?: readonly SafeguardName[] | 'all' | undefined;
 }
-
-const OPTION_NAMES = {
-  handlers: true,
-  middleware: true,
-  submitMiddleware: true,
-  interruptSteps: true,
-  disableSafeguards: true,
-} as const;
 
 /**
  * A client for tests that needs no cluster: it runs the jobs' handlers in this process. Payloads, results, errors, logs
@@ -84,7 +80,7 @@ export class TestClient extends SynodClient {
   private readonly jobs: TestJobs;
 
   constructor(options: TestClientOptions = {}) {
-    checkOptionNames('a test client', options, OPTION_NAMES);
+    (checkTestClientOptions satisfies ArgumentRule<keyof TestClientOptions>)(options);
     const { handlers = {}, middleware, submitMiddleware, interruptSteps = false, disableSafeguards } = options;
     super({ submitMiddleware }, { channels: new NoChannels() });
     this.jobs = new TestJobs(withMiddleware(handlersByName(handlers), middleware), {

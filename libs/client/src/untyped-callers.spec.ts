@@ -1,5 +1,6 @@
 import { SynodClient } from './client.js';
 import { TestClient } from './testing.js';
+import { defineHandler } from './worker/handlers/define-handler.js';
 import { SynodWorker } from './worker/worker.js';
 
 const client = new SynodClient({ addresses: ['127.0.0.1:1'] });
@@ -111,6 +112,39 @@ describe.each([
   it('throws for an unknown option of an iterator', () => {
     expect(() => client.logs('j', { folow: true } as never)).toThrow('folow is not an option');
   });
+});
+
+describe('settings after the last argument', () => {
+  const mail = defineHandler('mail');
+  const callWith = (method: unknown, ...given: unknown[]) => (method as (...given: unknown[]) => unknown)(...given);
+
+  it('are refused by a definition', () => {
+    expect(() => callWith(mail.job.bind(mail), 1, {}, { delayMs: 5 })).toThrow('argument 3 would be ignored');
+    expect(() => callWith(mail.handler.bind(mail), () => 1, { queue: 'a' })).toThrow('argument 2 would be ignored');
+  });
+
+  it.each([
+    ['call', ['send', mail.job()]],
+    ['callAll', ['send', [mail.job()]]],
+    ['start', ['send', mail.job()]],
+    ['restart', [2]],
+  ] as const)("are refused by a context's %s, also behind a middleware", async (method, given) => {
+    const caller = defineHandler('caller');
+    const handler = caller.handler((context) => callWith(context[method], ...given, { delayMs: 5 }));
+    const testClient = new TestClient({ handlers: [handler], middleware: [(_context, next) => next()] });
+    await expect(testClient.run(caller.job())).rejects.toThrow(`would be ignored, because ${method} takes only`);
+  });
+
+  it('are not seen in the index and the array that `map` passes', () => {
+    expect(['a', 'b'].map(mail.job.bind(mail) as never)).toEqual([mail.job('a'), mail.job('b')]);
+  });
+});
+
+it('an integer serves as an idempotency key', async () => {
+  const testClient = new TestClient();
+  const submit = () => testClient.submit({ handler: { handler: 'mail' } }, { idempotencyKey: 42 as never });
+  const { jobId } = await submit();
+  expect(await submit()).toEqual({ jobId, replayed: true });
 });
 
 it('a client refuses an unknown option, also among those for its security', () => {

@@ -187,6 +187,22 @@ def test_a_conversion_that_loses_nothing_is_silent(annotation: Any, value: objec
     assert arrival(annotation, value) == expected
 
 
+class Pet(pydantic.BaseModel):
+    name: str
+
+
+class Cat(Pet):
+    lives: int
+
+
+class Owner(pydantic.BaseModel):
+    pet: Pet
+
+
+class Session(pydantic.BaseModel):
+    token: pydantic.SecretStr = pydantic.Field(default=pydantic.SecretStr(""), exclude=True)
+
+
 def with_session() -> Account:
     account = Account(note="")
     account._session = "hunter2"
@@ -197,11 +213,8 @@ def with_session() -> Account:
     ("annotation", "value", "message"),
     [
         (list[Animal], [Dog("Rex", "pug")], r"payload\[0\] is sent as Dog, but arrives as Animal, without breed"),
-        (Animal, {"name": "Rex", "nmae": "Max"}, r"payload\.nmae does not arrive"),
+        (Any, Owner(pet=Cat(name="Tom", lives=9)), r"payload\.pet\.lives does not arrive"),
         (Account, Account(password=pydantic.SecretStr("hunter2"), note=""), r"payload\.password .*secret_payload"),
-        (Account, Account(note="hunter2"), r"payload\.note arrives with another value"),
-        (Account, Account(cents=3, note=""), r"payload\.cents .* validator"),
-        (Account, with_session(), r"payload\._session .* private"),
         (Any, {"mean": math.nan}, r"payload\['mean'\] is NaN"),
         (dict[str, list[Animal]], {"pets": [Dog("Rex", "pug")]}, "without breed"),
         (Any, {1: "a", "1": "a"}, r"payload\[1\] is lost"),
@@ -250,12 +263,18 @@ def test_a_secret_that_its_model_reveals_on_purpose_is_sent() -> None:
         (Any, {"size": (1, 2)}, r"payload\['size'\] is sent as tuple, but arrives as list"),
         (Any, {1: "a"}, "payload has int keys"),
         (set[int], [1, 1], "another value"),
+        (Animal, {"name": "Rex", "nmae": "Max"}, r"payload\.nmae does not arrive"),
+        (Account, Account(note="hunter2"), r"payload\.note arrives with another value"),
+        (Account, Account(cents=3, note=""), r"payload\.cents .* validator"),
+        (Account, with_session(), r"payload\._session .* private"),
+        (Session, Session(token=pydantic.SecretStr("hunter2")), r"payload\.token arrives with another value"),
     ],
 )
-def test_a_change_without_a_loss_is_reported_at_the_senders_line(annotation: Any, value: object, message: str) -> None:
+def test_a_declared_change_is_reported_at_the_senders_line(annotation: Any, value: object, message: str) -> None:
     with pytest.warns(synod.SynodWarning, match=message) as caught:
         arrival(annotation, value)
     assert [warning.filename for warning in caught] == [__file__]
+    assert "hunter2" not in str(caught[0].message)
 
 
 def test_each_cause_is_reported_once() -> None:
@@ -313,7 +332,7 @@ def test_a_handler_can_read_the_exact_text_of_its_payload() -> None:
 def test_items_are_checked_for_losses_and_signals_like_payloads() -> None:
     job = taking(None).job()
     synod.Workflow().step("fine", job, for_each=[Animal("Rex"), (1, 2), PURGE, None])
-    with pytest.raises(synod.InvalidArgumentError, match=r"for_each\.note does not arrive"):
+    with pytest.warns(synod.SynodWarning, match=r"step 'each': for_each\.note does not arrive"):
         synod.Workflow().step("each", job, for_each=[Draft(note="a")])
     with pytest.raises(synod.InvalidArgumentError, match=r"data\['score'\] is NaN"):
         TestClient().signal("j1.approve", {"score": math.nan})

@@ -21,10 +21,14 @@ export type MethodRules<Api, Method extends keyof Api = keyof Api> = {
     : never;
 };
 
-type Kind = 'string' | 'number' | 'boolean' | 'function' | 'object' | 'list' | 'signal' | 'any';
+type Kind = 'string' | 'key' | 'number' | 'boolean' | 'function' | 'object' | 'list' | 'signal' | 'any';
 
 const KINDS: Readonly<Record<Kind, { readonly form: string; readonly accepts: (value: unknown) => boolean }>> = {
   string: { form: 'a string', accepts: (value) => typeof value === 'string' },
+  key: {
+    form: 'a string or an integer',
+    accepts: (value) => typeof value === 'string' || typeof value === 'bigint' || Number.isSafeInteger(value),
+  },
   number: { form: 'a number', accepts: (value) => typeof value === 'number' && !Number.isNaN(value) },
   boolean: { form: 'true or false', accepts: (value) => typeof value === 'boolean' },
   function: { form: 'a function', accepts: (value) => typeof value === 'function' },
@@ -102,8 +106,7 @@ function checkMethods(owner: object, rules: Rules, refuse: (error: Error) => unk
     Reflect.set(owner, name, function checkedMethod(this: unknown, ...given: unknown[]) {
       try {
         for (let index = 0; index < argumentRules.length; index += 1) argumentRules[index]?.(given[index]);
-        // `map` passes an index after each item, so only an object counts as misplaced options.
-        if (isObject(given[argumentRules.length])) throw surplusArgument(name, argumentRules.length);
+        refuseSurplus(name, argumentRules.length, given[argumentRules.length]);
       } catch (error) {
         return refuse(error as Error);
       }
@@ -112,8 +115,13 @@ function checkMethods(owner: object, rules: Rules, refuse: (error: Error) => unk
   }
 }
 
-function surplusArgument(method: string, count: number): Error {
-  return invalid(`argument ${count + 1}`, `would be ignored, because ${method} takes only ${count}: move its settings`);
+/**
+ * Refuses options after the last of a method's `count` arguments. The index and the array that `map` passes are no options.
+ * @throws SynodClientError `invalidArgument`
+ */
+export function refuseSurplus(method: string, count: number, surplus: unknown): void {
+  if (!KINDS.object.accepts(surplus)) return;
+  throw invalid(`argument ${count + 1}`, `would be ignored, because ${method} takes only ${count}: move its settings`);
 }
 
 function checkKind(name: string, kind: Kind, value: unknown): void {

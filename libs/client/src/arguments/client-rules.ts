@@ -1,14 +1,14 @@
-// The arguments of the methods of `SynodClient` and `Submitter`.
+// The arguments of clients, workers and submitters. An option of the kind `any` is checked where it is used.
 import { submitOptionHint } from '../convert/field-hints.js';
 import { CHECKED_LATER, needed, optional, options } from './check-arguments.js';
 import { CALL, CALL_OPTIONS } from './common-rules.js';
 
 const JOB_ID = needed('jobId');
 const WORKER_ID = needed('workerId');
-const KEYS = { idempotencyKey: 'string', idempotencyKeyLifetimeMs: 'number' } as const;
+const KEYS = { idempotencyKey: 'key', idempotencyKeyLifetimeMs: 'number' } as const;
 const SUBMIT = { ...KEYS, file: 'string', ...CALL } as const;
 
-export const checkClientOptions = options({
+const CLIENT_OPTIONS = {
   addresses: 'list',
   security: 'object',
   token: 'string',
@@ -18,6 +18,48 @@ export const checkClientOptions = options({
   submitter: 'string',
   onUnavailable: 'function',
   submitMiddleware: 'any',
+} as const;
+
+/** Advice for options that users expect from other libraries, or from the Python worker. */
+const HINTS: ReadonlyMap<string, string> = new Map([
+  ['address', "write addresses: ['host:port']"],
+  ['concurrency', "set a worker's capacity"],
+  ['queues', 'a worker takes the jobs of its handlers from all queues that its token allows'],
+]);
+
+export const checkClientOptions = options(CLIENT_OPTIONS, (name) => HINTS.get(name));
+
+/** A worker accepts a client's options too, so that one object can tell both how to connect. */
+export const checkWorkerOptions = options(
+  {
+    handlers: 'any',
+    workerId: 'any',
+    capacity: 'any',
+    prefetch: 'boolean',
+    labels: 'object',
+    resources: 'object',
+    keep: 'any',
+    middleware: 'any',
+    onStart: 'any',
+    onStop: 'any',
+    log: 'any',
+    maxBlockedMs: 'any',
+    disableSafeguards: 'any',
+    onDisconnected: 'function',
+    isAdapter: 'boolean',
+    ...CLIENT_OPTIONS,
+  },
+  (name) => HINTS.get(name),
+);
+
+export const checkStopOptions = options({ graceMs: 'number' });
+
+export const checkTestClientOptions = options({
+  handlers: 'any',
+  middleware: 'any',
+  submitMiddleware: 'any',
+  interruptSteps: 'boolean',
+  disableSafeguards: 'any',
 });
 
 export const checkSecurityOptions = options({
@@ -33,7 +75,7 @@ export const CLIENT_CALLS = {
   submitMany: [CHECKED_LATER, options(SUBMIT, submitOptionHint)],
   submitBatch: [CHECKED_LATER, options(SUBMIT, submitOptionHint)],
   run: [CHECKED_LATER, options({ timeoutMs: 'number', ...SUBMIT }, submitOptionHint)],
-  resubmit: [JOB_ID, options({ idempotencyKey: 'string', ...CALL })],
+  resubmit: [JOB_ID, options({ idempotencyKey: 'key', ...CALL })],
   plan: [CHECKED_LATER, CALL_OPTIONS],
   uploadFiles: [CHECKED_LATER, options({ cwd: 'any', ...CALL })],
   uploadValue: [CHECKED_LATER, CALL_OPTIONS],
@@ -84,7 +126,7 @@ export const CLIENT_CALLS = {
       dataText: 'string',
       reject: 'boolean',
       reason: 'string',
-      idempotencyKey: 'string',
+      idempotencyKey: 'key',
       ...CALL,
     }),
   ],

@@ -50,7 +50,7 @@ export const SCHEDULE_CALLS = {
   resume: [SCHEDULE_ID, options(AT_REVISION)],
   trigger: [
     SCHEDULE_ID,
-    options({ overlap: 'string', params: 'object', date: 'string', idempotencyKey: 'string', ...CALL }),
+    options({ overlap: 'string', params: 'object', date: 'string', idempotencyKey: 'key', ...CALL }),
   ],
   backfill: [SCHEDULE_ID, needed('span', 'object'), CALL_OPTIONS],
   preview: [

@@ -18,7 +18,7 @@ export class Connection {
   constructor(readonly options: ConnectionOptions) {}
 
   acquire(): SynodClient {
-    this.client ??= new SynodClient(this.options, { isAdapter: true });
+    this.client ??= new SynodClient(clientOptionsOf(this.options), { isAdapter: true });
     this.users += 1;
     return this.client;
   }
@@ -29,4 +29,17 @@ export class Connection {
     this.client?.close();
     this.client = undefined;
   }
+}
+
+/** Leaves out the backend's own options. The client refuses any other option that it doesn't know. */
+function clientOptionsOf(options: ConnectionOptions): SynodClientOptions {
+  const {
+    workerToken: _workerToken,
+    workerIdentityTokenFile: _workerIdentityTokenFile,
+    prefetch: _prefetch,
+    sharedQueues: _sharedQueues,
+    limitKey: _limitKey,
+    ...clientOptions
+  } = options;
+  return clientOptions;
 }

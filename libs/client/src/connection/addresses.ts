@@ -1,5 +1,4 @@
 import { findLocalCluster } from '@synod/rpc';
-import { invalid } from '../errors.js';
 
 /** The coordinator addresses that `npm start` and `synod dev` use. */
 const DEFAULT_ADDRESSES = ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'] as const;
@@ -23,9 +22,4 @@ function withoutUnusedDefaults(addresses: readonly string[]): readonly string[] 
   const servers = findLocalCluster(DEFAULT_ADDRESSES[0])?.cluster.servers ?? [];
   const used = addresses.filter((address) => servers.some((it) => it.role === 'coordinator' && it.address === address));
   return used.length > 0 ? used : addresses;
-}
-
-/** Refuses the option `address`, with which a program would connect to the default cluster. */
-export function refuseSingleAddress(options: object): void {
-  if ('address' in options) throw invalid('address', "is not an option: write addresses: ['host:port']");
 }

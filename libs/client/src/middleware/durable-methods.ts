@@ -23,15 +23,15 @@ export function durableMethodsOf(
     sleep: (name, durationMs) => raced(() => attempt.sleep(name, durationMs)),
     waitForSignal: (name, options) => raced(() => attempt.waitForSignal(name, options)),
     receive: (name, options) => raced(() => attempt.receive(name, options)),
-    restart: (payload) => {
-      const left = raced(() => attempt.restart(payload));
+    restart: (...given) => {
+      const left = raced(() => attempt.restart(...given));
       // A restart need not be awaited.
       if (!attempt.state.hasHandlerEnded) left.catch(() => undefined);
       return left;
     },
-    call: (name, job) => raced(() => attempt.call(name, job)),
-    callAll: (name, jobs) => raced(() => attempt.callAll(name, jobs)),
-    start: (name, job) => raced(() => attempt.start(name, job)),
+    call: (...given) => raced(() => attempt.call(...given)),
+    callAll: (...given) => raced(() => attempt.callAll(...given)),
+    start: (...given) => raced(() => attempt.start(...given)),
     select: (name, options) => raced(() => attempt.select(name, options)),
     cancelCall: (name, call) => raced(() => attempt.cancelCall(name, call)),
     patched: (name) => raced(() => attempt.patched(name)),

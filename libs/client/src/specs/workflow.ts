@@ -1,3 +1,4 @@
+import { refuseSurplus } from '../arguments/check-arguments.js';
 import type { SynodClient } from '../client.js';
 import { invalid } from '../convert/checks.js';
 import type { JobOptions, StepSpec, WaitTaskSpec, WorkflowTaskSpec } from '../generated/api-types.js';
@@ -145,7 +146,8 @@ export class Workflow<Results = object> {
     job: Spec,
     options?: Options,
   ): Workflow<Results & { readonly [Key in Name]: StepResult<Spec, Options> }>;
-  step(name: string, job: JobSpec | Builder, options?: PlainOptions & Nesting): unknown {
+  step(name: string, job: JobSpec | Builder, options?: PlainOptions & Nesting, surplus?: unknown): unknown {
+    refuseSurplus('step', 3, surplus);
     const { with: sources, result, maxRunning, ...stepOptions } = options ?? {};
     const spec = isBuilder(job) ? job.job() : snapshotOf(job);
     const step = stepOf(name, withNesting(name, spec, { with: sources, result, maxRunning }), stepOptions);

@@ -16,7 +16,7 @@ export const HAS_DEFAULT_DUPLICATE_POLICY = Symbol.for('synod.hasDefaultDuplicat
  * undefined or null counts as not given, so its default stays.
  */
 export function mergedOptions<Options extends JobOptions>(defaults: Options, overrides: Options | undefined): Options {
-  if (!isUnset(overrides)) required(overrides, 'options');
+  if (overrides) required(overrides, 'options');
   const merged: Record<string | symbol, unknown> = {};
   for (const [name, value] of Object.entries(defaults)) {
     if (!isUnset(value)) merged[name] = snapshotOf(value);

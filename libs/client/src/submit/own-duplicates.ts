@@ -1,23 +1,26 @@
 import { currentAttempt } from '../worker/core/attempt-scope.js';
 import { UnrecoverableError } from '../worker/handlers/retries.js';
+import type { JobSpec } from '../types.js';
 import type { SubmitResult } from './submit-results.js';
 
 /**
- * Passes on the answer to a submission, unless a handler has submitted only a duplicate of its own job. An error must
- * mean that nothing was submitted, so a batch with other jobs gets a warning.
+ * Passes on the answer to the submission of `specs`, unless a handler has submitted only a duplicate of its own job,
+ * without asking for it to be dropped. An error must mean that nothing was submitted, so a batch with other jobs gets a
+ * warning.
  * @throws UnrecoverableError because another try would repeat the handler's work, and be refused again
  */
 export function refuseOwnDuplicate<Answer extends SubmitResult | readonly (SubmitResult | string)[]>(
+  specs: readonly JobSpec[],
   submitted: Promise<Answer>,
 ): Promise<Answer> {
   const attempt = currentAttempt();
   if (attempt === undefined) return submitted;
   return submitted.then((answer) => {
     const results = [answer].flat() as (SubmitResult | string)[];
-    const duplicates = results.filter((result) => isDuplicateOf(attempt.jobId, result));
-    if (duplicates.length === 0) return answer;
-    const message = `no job was added, because the submitted job is a duplicate of job ${attempt.jobId}, which has submitted it: to run this job again, call restart(payload), or submit with onDuplicate: 'keep' and without uniqueForMs`;
-    if (duplicates.length === results.length) throw new UnrecoverableError(message);
+    const isOwn = results.map((result) => isDuplicateOf(attempt.jobId, result));
+    if (!isOwn.some((own, index) => own && specs[index]?.onDuplicate !== 'drop')) return answer;
+    const message = `no job was added, because the submitted job is a duplicate of job ${attempt.jobId}, which has submitted it: to run this job again, call restart(payload), or submit without uniqueForMs. If it should be dropped, submit with onDuplicate: 'drop'`;
+    if (isOwn.every(Boolean)) throw new UnrecoverableError(message);
     attempt.warn(message);
     return answer;
   });

@@ -195,9 +195,8 @@ export class Submitter {
   /** Submits up to 10,000 jobs atomically. Resolves with the job ids, in the order of `specs`. */
   submitMany(specs: readonly JobSpec[]): Promise<readonly string[]> {
     if (this.closing) return Promise.reject(clientError('closed', 'this submitter was closed: make a new one'));
-    return refuseOwnDuplicate(
-      this.middleware === undefined ? this.enqueue(specs) : this.enqueueAfter(this.middleware, specs),
-    );
+    if (this.middleware !== undefined) return this.enqueueAfter(this.middleware, specs);
+    return refuseOwnDuplicate(specs, this.enqueue(specs));
   }
 
   /** Counts the jobs while a middleware holds them, so that `room` and `close` don't overlook them. */
@@ -213,7 +212,7 @@ export class Submitter {
     };
     const send = (jobs: readonly JobSpec[]): Promise<readonly string[]> => {
       release();
-      return this.enqueue(jobs);
+      return refuseOwnDuplicate(jobs, this.enqueue(jobs));
     };
     try {
       return await submitWithMiddleware(middleware, { specs, send, jobIdsOf: (jobIds) => jobIds });

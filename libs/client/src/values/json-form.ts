@@ -4,19 +4,21 @@ import { isObject, isPlainArray, isPlainObject, type Fields } from './plain.js';
 
 /** Deeper fields are not checked, so that the check can't overflow the stack. */
 const MAX_DEPTH = 1_000;
+const PLAIN_FORM = 'send a plain object, or give the class a toJSON method';
 
 /** Whether `JSON.stringify` writes the whole value correctly by itself. The value must not contain itself. */
 export function isOrdinary(value: unknown, depth = 0): boolean {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null || value === undefined) return true;
   if (typeof value === 'number') return Math.abs(value) <= Number.MAX_SAFE_INTEGER && !Object.is(value, -0);
   if (depth === MAX_DEPTH) return true;
-  if (!isPlainArray(value) && !isPlainObject(value)) return types.isDate(value) && !Number.isNaN(value.getTime());
-  const fields = Object.values(value);
-  if (Array.isArray(value) ? fields.length > value.length : hasSymbolKey(value)) return false;
-  for (const field of fields) {
-    if (!isOrdinary(field, depth + 1)) return false;
+  if (isPlainArray(value)) {
+    for (const item of value) if (!isOrdinary(item, depth + 1)) return false;
+    // Counting the values is much cheaper than listing the keys, which creates a string for each index.
+    return Object.values(value).length <= value.length;
   }
-  return true;
+  if (!isPlainObject(value)) return types.isDate(value) && !Number.isNaN(value.getTime());
+  for (const key of Object.keys(value)) if (!isOrdinary(value[key], depth + 1)) return false;
+  return !hasSymbolKey(value);
 }
 
 /** Returns what is written in place of a value. The fields of the returned value still need this conversion. */
@@ -50,40 +52,35 @@ export function lossOf(value: unknown): string | undefined {
   return jsonFormOf(value) === value ? lossOfFields(value) : undefined;
 }
 
+/** Says that JSON leaves out an instance's getters. They may only repeat its fields, so this is no certain loss. */
+export function possibleLossOf(value: unknown): string | undefined {
+  if (!isObject(value) || isPlainObject(value) || Array.isArray(value) || jsonFormOf(value) !== value) return undefined;
+  const inheritsOnlyMethods = inheritedMembersOf(value).every((member) => typeof member.value === 'function');
+  if (inheritsOnlyMethods && !hasSymbolKey(value)) return undefined;
+  return `is an instance of ${classNameOf(value)}, and arrives without its getters and private fields: ${PLAIN_FORM}`;
+}
+
 function lossOfFields(value: object): string | undefined {
   if (typeof (value as Fields)['then'] === 'function') return 'is a promise: await it first';
-  if (hasSymbolKey(value)) return 'has a symbol as a key, which JSON leaves out: use a string as the key';
-  if (isPlainObject(value) || !hasHiddenState(value)) return undefined;
-  const name: unknown = (value.constructor as { readonly name?: unknown } | undefined)?.name;
-  const kind = typeof name === 'string' && name !== '' ? name : 'a class';
-  return `is an instance of ${kind}, whose getters, private or inherited fields JSON leaves out: send a plain object, or give the class a toJSON method`;
+  if (isPlainObject(value)) {
+    return hasSymbolKey(value) ? 'has a symbol as a key, which JSON leaves out: use a string as the key' : undefined;
+  }
+  if (Object.keys(value).length > 0 || inheritedMembersOf(value).length === 0) return undefined;
+  return `is an instance of ${classNameOf(value)} without a public field, which JSON writes as {}: ${PLAIN_FORM}`;
 }
 
-/** Whether an instance has content that is not among its own enumerable fields. */
-function hasHiddenState(instance: object): boolean {
-  const hasFields = Object.keys(instance).length > 0;
-  if (!hasFields && Symbol.toStringTag in instance) return true;
-  for (const prototype of classPrototypesOf(instance)) {
-    for (const [name, member] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
-      const isMethod = typeof member.value === 'function';
-      if (name === 'constructor') {
-        // Only a class's source shows whether it has private fields.
-        if (isMethod && Function.prototype.toString.call(member.value).includes('this.#')) return true;
-      } else if (isMethod ? !hasFields : !Object.hasOwn(instance, name)) {
-        return true;
-      }
-    }
-  }
-  return false;
+function classNameOf(instance: object): string {
+  const name: unknown = (instance.constructor as { readonly name?: unknown } | undefined)?.name;
+  return typeof name === 'string' && name !== '' ? name : 'a class';
 }
 
-/** Yields an instance's prototypes, apart from the `Object.prototype` of its VM context. */
-function* classPrototypesOf(instance: object): Generator<object> {
-  let prototype = Object.getPrototypeOf(instance) as object;
-  while (Object.getPrototypeOf(prototype) !== null) {
-    yield prototype;
-    prototype = Object.getPrototypeOf(prototype) as object;
-  }
+/** Returns an instance's methods and getters, apart from those of the `Object.prototype` of its VM context. */
+function inheritedMembersOf(instance: object): PropertyDescriptor[] {
+  const prototype = Object.getPrototypeOf(instance) as object;
+  if (Object.getPrototypeOf(prototype) === null) return [];
+  const members = Object.entries(Object.getOwnPropertyDescriptors(prototype));
+  const own = members.filter(([name]) => name !== 'constructor').map(([, member]) => member);
+  return [...own, ...inheritedMembersOf(prototype)];
 }
 
 /** Whether each key of a Map has a text of its own. */
@@ -93,10 +90,15 @@ function hasTextKeys(map: ReadonlyMap<unknown, unknown>): boolean {
   return keys.every(hasText) && new Set(keys.map(String)).size === map.size;
 }
 
+/** Whether an object has data under a symbol. A function there is a hook, such as that for `util.inspect`. */
 function hasSymbolKey(fields: object): boolean {
   // eslint-disable-next-line no-restricted-syntax -- These symbols are keys of the program's own value.
   const symbols = Object.getOwnPropertySymbols(fields);
-  return symbols.length > 0 && symbols.some((symbol) => Object.prototype.propertyIsEnumerable.call(fields, symbol));
+  return symbols.length > 0 && symbols.some((symbol) => holdsData(fields, symbol));
+}
+
+function holdsData(fields: object, key: symbol): boolean {
+  return Object.prototype.propertyIsEnumerable.call(fields, key) && typeof Reflect.get(fields, key) !== 'function';
 }
 
 function isError(value: unknown): value is Error {

@@ -21,7 +21,8 @@ const ROUNDED: Problem = {
 export function parseJson(text: string, place?: Place): unknown {
   const value: unknown = JSON.parse(text);
   if (!SUSPECT.test(text)) return value;
-  const suspects = Array.from(text.matchAll(ALL_SUSPECTS), ([, literal = '']) => literal);
+  const withoutStrings = text.replaceAll(/\\./g, '').replaceAll(/"[^"]*"/g, '');
+  const suspects = Array.from(withoutStrings.matchAll(ALL_SUSPECTS), ([, literal = '']) => literal);
   if (!suspects.some((literal) => bigintOf(literal) !== undefined || isRoundedFraction(literal))) return value;
   return parseLosslessly(text, null, {
     parseNumber(literal) {

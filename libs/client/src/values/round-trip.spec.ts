@@ -144,6 +144,9 @@ describe.each(Object.entries(ROUTES))('a generated value of a generated type, se
         outcomes.add(error instanceof SynodClientError ? 'error' : `value ${index} caused ${String(error)}`);
       }
     }
-    expect([...outcomes].sort()).toEqual(['equal', routeName.startsWith('a result') ? 'warning' : 'error']);
+    const expected = routeName.startsWith('a result') ? ['equal', 'warning'] : ['equal', 'error'];
+    // A schema may drop a field on purpose, which causes only a warning.
+    if (routeName === 'a payload with a schema') expected.push('warning');
+    expect([...outcomes].sort()).toEqual(expected);
   });
 });

@@ -39,27 +39,16 @@ export function lastingLosses(
   return lasting;
 }
 
-/** Returns the fields that a synchronous schema drops. */
-export function droppedFields(validated: Validated): readonly Loss[] {
-  const dropped: Loss[] = [];
-  findDroppedFields(validated, (path) => dropped.push({ path, value: undefined, text: DROPPED.text }));
-  return dropped;
-}
-
-export function warnOfDroppedFields(place: Place, validated: Validated): void {
-  findDroppedFields(validated, (path) => warnOfField(place, path, DROPPED));
-}
-
 /**
- * Reports the fields that the schema drops. A field that is missing from the output may also have been renamed or
+ * Warns of the fields that the schema drops. A field that is missing from the output may also have been renamed or
  * combined by a transformation. So the schema runs once more, on a copy that notices which of these fields it reads.
  */
-function findDroppedFields({ schema, input, output }: Validated, report: (path: FieldPath) => void): void {
+export function warnOfDroppedFields(place: Place, { schema, input, output }: Validated): void {
   const unread = new Set<FieldPath>();
   const watched = unlessThrown(() => withWatchedFields(input, output, [], unread));
   if (watched === undefined || unread.size === 0) return;
   probe(schema, watched, (accepted) => {
-    if (accepted !== undefined) for (const path of unread) report(path);
+    if (accepted !== undefined) for (const path of unread) warnOfField(place, path, DROPPED);
   });
 }
 

@@ -28,7 +28,17 @@ class Account {
   }
 }
 
+class Money {
+  readonly #cents = 250;
+
+  get cents(): number {
+    return this.#cents;
+  }
+}
+
 class Point {
+  readonly isOrigin = () => this.x === 0;
+
   constructor(readonly x: number) {}
 
   moved(): Point {
@@ -53,6 +63,7 @@ const WHOLE_VALUES: [string, unknown, unknown][] = [
   ['a RegExp', /a+/g, '/a+/g'],
   ['an Error', Object.assign(new RangeError('far'), { code: 7 }), { name: 'RangeError', message: 'far', code: 7 }],
   ['an instance with public fields', new Point(1), { x: 1 }],
+  ['an object with a hook under a symbol', { id: 1, [Symbol('inspect')]: () => '' }, { id: 1 }],
   ['a bigint', [ID, -ID, 5n, 10n ** 400n], [ID, -ID, 5, 10n ** 400n]],
   ['a number beyond 2^53', [Number(ID), 1e20, 2 ** 53], [Number(ID), 1e20, 2 ** 53]],
 ];
@@ -76,7 +87,8 @@ const LOSSY_VALUES: [string, unknown][] = [
   ['is an invalid Date', new Date(NaN)],
   ['is a function', Math.round],
   ['is a promise', Promise.resolve(1)],
-  ['is an instance of Account', new Account(250)],
+  ['is an instance of Money', new Money()],
+  ['has a symbol as a key', { [Symbol('greaterThan')]: 5 }],
   ['is an instance of WeakMap', new WeakMap()],
   ['is an instance of URLSearchParams', new URLSearchParams('a=1')],
   ['is a Map whose keys', new Map([[{ id: 1 }, 'a']])],
@@ -115,9 +127,16 @@ it('the refusal of a secret payload names none of its keys', () => {
   expect(() => defineHandler('a').job({ hunter2: NaN }, { secretPayload: true })).toThrow(/^payload has a part that/);
 });
 
-it('an instance is sent if the schema takes only its public fields', () => {
+it('an instance with a getter is sent with its public fields, and causes one warning', () => {
+  const { json } = defineHandler('a').job([new Account(1), new Account(2)]).handler;
+  expect(json).toEqual([{ currency: 'EUR' }, { currency: 'EUR' }]);
+  expect(warnings).toEqual([containing('payload[0] is an instance of Account, and arrives without its getters')]);
+});
+
+it('an instance causes no warning if the schema takes only its public fields', () => {
   const payload = z.object({ currency: z.string() });
   expect(defineHandler('a', { payload }).job(new Account(1)).handler.json).toEqual({ currency: 'EUR' });
+  expect(warnings).toEqual([]);
 });
 
 it('a payload that contains itself is refused at once', () => {
@@ -159,7 +178,7 @@ it('undefined fields, shared objects and objects of another context or without a
   expect(warnings).toEqual([]);
 });
 
-it('a field that the schema drops is refused, and one that it renames, defaults or converts is not', () => {
+it('a field that the schema drops causes a warning, and one that it renames, defaults or converts does not', () => {
   const line = z.object({ count: z.number().default(1), price: z.string().transform(Number) });
   const payload = z.object({ old: z.string(), lines: z.array(line) });
   const renaming = payload.transform(({ old, lines }) => ({ renamed: old, lines }));
@@ -167,7 +186,8 @@ it('a field that the schema drops is refused, and one that it renames, defaults 
   order.job({ old: 'a', lines: [{ price: '1.5' }] });
   expect(warnings).toEqual([]);
   const withNote = { price: '1.5', note: 'fragile' };
-  expect(() => order.job({ old: 'a', lines: [withNote] })).toThrow('payload.lines[0].note is not in the schema');
+  order.job({ old: 'a', lines: [withNote] });
+  expect(warnings).toEqual([containing('SYNOD_FIELD_DROPPED: payload.lines[0].note of the handler order')]);
 });
 
 it('a worker warns of a field that its schema drops, and runs the schema again only for the first such job', async () => {

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { types } from 'node:util';
 import { invalid } from '../convert/checks.js';
+import { warnOnce } from '../warnings.js';
 import { fieldName, valueChanged, warnOfField, type FieldPath, type Place } from './field-warnings.js';
-import { isOrdinary, jsonFormOf, lossOf } from './json-form.js';
-import { isObject, type Fields } from './plain.js';
+import { isOrdinary, jsonFormOf, lossOf, possibleLossOf } from './json-form.js';
+import { isObject, isPlainObject, type Fields } from './plain.js';
 import { bigintOf } from './read-json.js';
 import { textOf } from './text-of.js';
 
@@ -13,6 +14,8 @@ export interface Loss {
   readonly value: unknown;
   /** What is lost, and the remedy. The text follows the field's name, and never quotes its value. */
   readonly text: string;
+  /** If true, the content may well be complete, so the value is sent with a warning. */
+  readonly isUncertain?: boolean;
 }
 
 export interface WrittenJson {
@@ -45,11 +48,17 @@ export function outputText(value: unknown, place: Place, field = place.name): st
   return text;
 }
 
-/** @throws SynodClientError `invalidArgument` if there is a loss */
-export function refuseLosses([loss]: readonly Loss[], field: string, isSecret = false): void {
-  if (loss === undefined) return;
-  if (isSecret) throw invalid(field, `has a part that ${loss.text}`);
-  throw invalid(fieldName(field, loss.path), loss.text);
+/**
+ * Refuses a certain loss, and warns once of each uncertain one.
+ * @throws SynodClientError `invalidArgument`
+ */
+export function refuseLosses(losses: readonly Loss[], field: string, isSecret = false): void {
+  for (const { path, text, isUncertain } of losses) {
+    const name = isSecret ? field : fieldName(field, path);
+    const description = isSecret ? `has a part that ${text}` : text;
+    if (!isUncertain) throw invalid(name, description);
+    warnOnce('SYNOD_VALUE_CHANGED', text, `${name} ${description}`);
+  }
 }
 
 export function warnOfLosses(place: Place, losses: readonly Loss[]): void {
@@ -91,8 +100,10 @@ function writeUnusual(root: unknown): WrittenJson {
     const path = parentPath === undefined ? [] : [...parentPath, Array.isArray(this) ? Number(key) : key];
     // `value` is what `toJSON` has returned, which is null for an invalid Date.
     const given = value === null && types.isDate(this[key]) ? this[key] : value;
-    const loss = lossOf(given);
-    if (loss !== undefined) losses.push({ path, value: given, text: loss });
+    const isMethod = typeof value === 'function' && !isPlainObject(this) && !Array.isArray(this);
+    const loss = isMethod ? undefined : lossOf(given);
+    const text = loss ?? possibleLossOf(given);
+    if (text !== undefined) losses.push({ path, value: given, text, isUncertain: loss === undefined });
     const form = jsonFormOf(value);
     if (isObject(form)) paths.set(form, path);
     const literal = exactLiteralOf(form);

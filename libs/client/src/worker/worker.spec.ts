@@ -666,7 +666,7 @@ describe('prefetching', () => {
 
   it('a count as the option prefetch is refused', () => {
     const options = { handlers: { echo: () => 1 }, prefetch: 5 as never };
-    expect(() => new SynodWorker(options)).toThrow('prefetch is true or false');
+    expect(() => new SynodWorker(options)).toThrow('prefetch must be true or false');
   });
 
   it('a worker that stays full gives a prefetched attempt back without draining or warning', async () => {

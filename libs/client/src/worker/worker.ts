@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { CAPACITY_MAX } from '@synod/wire';
+import type { ArgumentRule } from '../arguments/check-arguments.js';
+import { checkSecurityOptions, checkStopOptions, checkWorkerOptions } from '../arguments/client-rules.js';
 import { addressesOr } from '../connection/addresses.js';
 import { callGuarded } from '../callbacks.js';
 import type { ClientSecurity } from '../connection/channels.js';
@@ -11,7 +13,6 @@ import type { SubmitMiddleware } from '../middleware/submissions.js';
 import { systemTime } from '../system-time.js';
 import type { KeepPolicy } from '../generated/input-types.js';
 import type { Resources } from '../types.js';
-import { isUnset } from '../values/plain.js';
 import { refusedValue } from '../values/text-of.js';
 import { AttemptEvents, type WorkerEvents } from './core/attempt-events.js';
 import { runOutsideAttempts } from './core/attempt-scope.js';
@@ -19,7 +20,6 @@ import { logOutputOf, type LogOutput } from './core/log-output.js';
 import { ProcessHooks } from './core/process-hooks.js';
 import { Session, type SessionOptions } from './core/session.js';
 import { handlersByName, type WorkerHandlers } from './handlers/handlers.js';
-import { checkOptionNames } from './option-names.js';
 import { workerSafeguards, type SafeguardName } from './safeguards/all.js';
 import { credentialsOf, type Credentials } from '../sso/credentials.js';
 import { checked } from '../convert/checks.js';
@@ -81,29 +81,6 @@ export interface SynodWorkerOptions {
   readonly isAdapter?: boolean;
 }
 
-const OPTION_NAMES = {
-  handlers: true,
-  addresses: true,
-  security: true,
-  token: true,
-  identityTokenFile: true,
-  workerId: true,
-  capacity: true,
-  prefetch: true,
-  labels: true,
-  resources: true,
-  keep: true,
-  middleware: true,
-  submitMiddleware: true,
-  onStart: true,
-  onStop: true,
-  log: true,
-  maxBlockedMs: true,
-  disableSafeguards: true,
-  onDisconnected: true,
-  isAdapter: true,
-} as const;
-
 /**
  * A worker that runs handlers for jobs. It reconnects indefinitely, and keeps its attempts across reconnections. It
  * stops only when `stop` is called, a newer worker registers with the same id, or the cluster rejects its credentials
@@ -125,7 +102,8 @@ export class SynodWorker {
   private started: Promise<void> | undefined;
 
   constructor(options: SynodWorkerOptions) {
-    checkOptionNames('a worker', options, OPTION_NAMES);
+    (checkWorkerOptions satisfies ArgumentRule<keyof SynodWorkerOptions>)(options);
+    checkSecurityOptions(options.security ?? undefined);
     this.workerId = options.workerId ?? `${hostname()}-${randomUUID().slice(0, 8)}`;
     this.hooks = new ProcessHooks(options.onStart, options.onStop);
     const addresses = addressesOr(options.addresses);
@@ -225,12 +203,9 @@ export class SynodWorker {
    * Call it again with a shorter `graceMs` to hurry a stop that is under way. The earliest deadline applies.
    */
   async stop(options: { readonly graceMs?: number } = {}): Promise<void> {
-    const { graceMs } = options;
-    if (!isUnset(graceMs) && (typeof graceMs !== 'number' || Number.isNaN(graceMs))) {
-      throw invalidOption('graceMs', `graceMs is a number of milliseconds, not ${refusedValue(graceMs)}`);
-    }
     // As a listener of a signal, this method gets the signal's name, which is no setting.
-    if (typeof options !== 'string') checkOptionNames('stop', options, { graceMs: true });
+    if (typeof options !== 'string') checkStopOptions(options);
+    const { graceMs } = options;
     this.isStopping = true;
     // If a handler stops its own worker, `onStop` and its errors still belong to the program.
     runOutsideAttempts(() => this.session.stop(graceMs));
@@ -251,11 +226,9 @@ export class SynodWorker {
   }
 }
 
-function checkOptions({ addresses, capacity, prefetch, handlers }: SessionOptions, maxBlockedMs: number): void {
+function checkOptions({ addresses, capacity, handlers }: SessionOptions, maxBlockedMs: number): void {
   if (addresses.length === 0) throw invalidOption('addresses', 'give a worker the address of one coordinator at least');
   checkCapacity(capacity, 1);
-  if (prefetch !== undefined && typeof prefetch !== 'boolean')
-    throw invalidOption('prefetch', `prefetch is true or false, not ${refusedValue(prefetch)}`);
   if (handlers.size === 0) throw invalidOption('handlers', 'give a worker one handler at least');
   if (typeof maxBlockedMs !== 'number' || !(maxBlockedMs >= 0))
     throw invalidOption(

@@ -106,7 +106,8 @@ class ConflictError(SynodError):
 class OwnDuplicateError(ConflictError):
     """A handler has submitted a job that was dropped as a duplicate of the handler's own job.
 
-    If the handler doesn't catch it, its job is not retried, because another try would be refused too.
+    It is not raised if the submitted job says `on_duplicate="drop"`. If the handler doesn't catch it, its job is not
+    retried, because another try would be refused too.
     """
 
 

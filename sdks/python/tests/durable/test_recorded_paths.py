@@ -99,13 +99,22 @@ def test_the_log_tells_of_a_step_that_a_cancellation_has_refused() -> None:
 
 
 def test_a_submission_that_is_merged_into_its_own_job_fails_that_job_without_a_retry() -> None:
-    @synod.task(unique_key="subscription", on_duplicate="drop", retry={"max_attempts": 3})
+    @synod.task(unique_key="subscription", unique_for=timedelta(hours=1), retry={"max_attempts": 3})
     def bill() -> None:
         bill.delay()
 
     with TestClient() as client:
         job = client.wait(client.submit(bill.job()))
     assert [attempt.error_type for attempt in job.attempts] == ["OwnDuplicateError"]
+
+
+def test_an_own_duplicate_that_asks_to_be_dropped_is_no_error() -> None:
+    @synod.task(unique_key="account:7", on_duplicate="drop")
+    def sync() -> bool:
+        return sync.delay().duplicate
+
+    with TestClient() as client:
+        assert client.run(sync.job()) is True
 
 
 def test_a_caller_that_has_only_failed_has_not_gone_on_without_its_child() -> None:

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '@synod/base';
 import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer } from '@synod/wire';
+import { refuseSurplus } from '../../arguments/check-arguments.js';
 import { checkFraction, progressLine, progressValueText } from '../../output/progress-line.js';
 import { textOf, unlessThrown } from '../../values/text-of.js';
 import { warnOnce } from '../../warnings.js';
@@ -257,11 +258,17 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
   }
 
   get call(): DurableMethods['call'] {
-    return (name, job) => this.durable().call(name, job) as Promise<never>;
+    return (name, job, surplus?: unknown) => {
+      refuseSurplus('call', 2, surplus);
+      return this.durable().call(name, job) as Promise<never>;
+    };
   }
 
   get callAll(): DurableMethods['callAll'] {
-    return (name, jobs) => this.durable().callAll(name, jobs) as Promise<never>;
+    return (name, jobs, surplus?: unknown) => {
+      refuseSurplus('callAll', 2, surplus);
+      return this.durable().callAll(name, jobs) as Promise<never>;
+    };
   }
 
   get receive(): LoopMethods['receive'] {
@@ -269,11 +276,17 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
   }
 
   get restart(): LoopMethods['restart'] {
-    return (payload) => this.durable().restart(payload);
+    return (payload, surplus?: unknown) => {
+      refuseSurplus('restart', 1, surplus);
+      return this.durable().restart(payload);
+    };
   }
 
   get start(): RaceMethods['start'] {
-    return (name, job) => this.durable().start(name, job) as Promise<never>;
+    return (name, job, surplus?: unknown) => {
+      refuseSurplus('start', 2, surplus);
+      return this.durable().start(name, job) as Promise<never>;
+    };
   }
 
   get select(): RaceMethods['select'] {

@@ -82,14 +82,23 @@ it.each([true, false])('restart gives each round its payload and new keys, with 
 });
 
 it('a handler that submits only a duplicate of its own job fails, and is not retried', async () => {
-  const job = { ...keyed, onDuplicate: 'drop', retry: { maxAttempts: 3 } } as const;
+  const job = { ...keyed, uniqueForMs: 60_000, retry: { maxAttempts: 3 } } as const;
   const client = clientOf((): Promise<unknown> => client.submit(job));
   const { attempts } = await client.wait((await client.submit(job)).jobId);
   expect(attempts.map(({ message }) => message)).toEqual([expect.stringContaining('no job was added')]);
 });
 
-it('a handler that submits a duplicate of its own job among other jobs is warned', async () => {
+it('a handler whose own duplicate asks to be dropped gets that answer, without an error or a warning', async () => {
   const job = { ...keyed, onDuplicate: 'drop' } as const;
+  const client = clientOf(async (): Promise<unknown> => {
+    const [inBatch] = await client.submitBatch([job, { exec: { command: 'true' } }]);
+    return [inBatch?.duplicate, (await client.submit(job)).duplicate];
+  });
+  expect({ result: await client.run(job), warnings }).toEqual({ result: [true, true], warnings: [] });
+});
+
+it('a handler that submits a duplicate of its own job among other jobs is warned', async () => {
+  const job = { ...keyed, uniqueForMs: 60_000 } as const;
   const other = { exec: { command: 'true' } };
   const client = clientOf(({ step }): Promise<unknown> => step('next', () => client.submitMany([job, other])));
   await finish(client, job);

@@ -1,4 +1,5 @@
 import { invalid } from '../../convert/checks.js';
+import { refuseSurplus } from '../../arguments/check-arguments.js';
 import type { Writable } from '../../convert/spec.js';
 import type { JobOptions } from '../../generated/api-types.js';
 import { mergedOptions, snapshotOf } from '../../submit/job-options.js';
@@ -6,7 +7,7 @@ import type { HandlerJob } from '../../types.js';
 import type { AsJson } from '../../values/as-json.js';
 import { placeInHandler, type Place } from '../../values/field-warnings.js';
 import { copyOfPayload } from '../../values/payload-copies.js';
-import { droppedFields, lastingLosses, warnOfDroppedFields } from '../../values/schema-losses.js';
+import { lastingLosses, warnOfDroppedFields } from '../../values/schema-losses.js';
 import { outputText, refuseLosses, writeJson } from '../../values/write-json.js';
 import type { Handler, NamedHandler, RetryMethods, TryCounts } from './context.js';
 import type { DurableMethods, LoopMethods, StateMethods } from '../durable/methods.js';
@@ -88,8 +89,10 @@ export function defineHandler<Payload, Result, Input>(
   const defaults: HandlerJobOptions = snapshotOf(given);
   return {
     name,
-    job(payload?: Input, options?: HandlerJobOptions) {
-      const merged: Writable<HandlerJobOptions> = mergedOptions(defaults, options);
+    job(payload?: Input, options?: HandlerJobOptions, surplus?: unknown) {
+      refuseSurplus('job', 2, surplus);
+      // In `payloads.map(definition.job)`, an index and the array follow the payload.
+      const merged: Writable<HandlerJobOptions> = mergedOptions(defaults, Array.isArray(surplus) ? undefined : options);
       const { secretPayload } = merged;
       const json = checkedPayload(name, schema, payload, secretPayload);
       const handler = json === undefined ? { handler: name } : { handler: name, json };
@@ -98,12 +101,14 @@ export function defineHandler<Payload, Result, Input>(
       if (secretPayload) Object.assign(handler, { secretPayload: true });
       return Object.assign(merged, { handler });
     },
-    handler(implementation) {
+    handler(implementation, surplus?: unknown) {
+      refuseSurplus('handler', 1, surplus);
       const run = typedHandler(schema, (context) => {
         const { restart } = context;
-        context.restart = (payload) =>
+        context.restart = (payload, ...rest: []) =>
           restart(
             payload === undefined ? undefined : checkedPayload(name, schema, payload, taskOf(context).secretPayload),
+            ...rest,
           );
         return whenResolved(implementation(context), (result) => checkedResult(name, resultSchema, result));
       });
@@ -130,12 +135,19 @@ function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: u
     // The schema gets a copy of its own, because it may change its input.
     const input = written && copyOfPayload(payload, written);
     const validation = schema['~standard'].validate(input);
+    const place = placeInHandler('payload', name, isSecret);
     if (isPromiseLike(validation)) {
-      validation.then(undefined, () => undefined);
+      const warned = validation.then((verdict) => {
+        if (verdict.issues === undefined) warnOfDroppedFields(place, { schema, input, output: verdict.value });
+      });
+      warned.then(undefined, () => undefined);
     } else if (validation.issues === undefined) {
       const validated = { schema, input, output: validation.value };
-      losses = [...lastingLosses(payload, losses, validated), ...droppedFields(validated)];
-    } else if (losses.length === 0) {
+      losses = lastingLosses(payload, losses, validated);
+      warnOfDroppedFields(place, validated);
+    } else {
+      // A loss is the likely reason why the schema refuses the payload.
+      refuseLosses(losses, 'payload', isSecret);
       const details = isSecret ? 'the details are hidden, because it is secret' : issuesText(validation.issues);
       throw invalid('payload', `is not what ${name} takes: ${details}`);
     }

@@ -21,7 +21,7 @@ def publish(value: object, journal: Journal) -> None:
 
     def report(differences: list[Difference]) -> None:
         # Readers expect plain JSON, so only a change of content is worth a warning.
-        changes = [difference for difference in differences if difference.kind == "content"]
+        changes = [difference for difference in differences if difference.kind != "class"]
         warn_of(changes, "publish", "publish(): value", hide_keys=journal.store.is_secret)
 
     try:

@@ -95,13 +95,13 @@ def encode_query(model: str, value: object) -> dict[str, Any]:
 def json_text(value: object, path: str, receiver: str, *, arrives_as_text: bool = False) -> str:
     """Write a user's value as JSON, by the rules for payloads without an annotation.
 
-    Refuses a loss of content. Warns if `receiver` will get another class, unless it gets the JSON as text.
+    Refuses a loss of content. Warns of any other change, except for one of class if `receiver` gets the JSON as text.
     """
 
     def report(differences: list[Difference]) -> None:
         refuse_losses(differences, path)
-        if not arrives_as_text:
-            warn_of(differences, (receiver, path), f"{receiver}: {path}")
+        surprises = [each for each in differences if not (arrives_as_text and each.kind == "class")]
+        warn_of(surprises, (receiver, path), f"{receiver}: {path}")
 
     try:
         return _UNTYPED_CODEC.encode(value, report).decode() or "null"

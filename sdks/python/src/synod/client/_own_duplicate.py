@@ -1,6 +1,6 @@
 """Refuses a submission that a unique key merges into the job that makes it."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from synod._current_context import running_context
@@ -8,10 +8,11 @@ from synod.client._job_id import JobId
 from synod.errors import OwnDuplicateError
 
 
-def refuse_own_duplicate(job_ids: Sequence[JobId[Any]]) -> None:
-    """Takes the answer to a submission.
+def refuse_own_duplicate(job_ids: Sequence[JobId[Any]], policies: Iterable[object] | None = None) -> None:
+    """Takes the answer to a submission, and each job's `on_duplicate`. With `drop`, a duplicate is what was asked for.
 
-    An error must mean that nothing was submitted, so a batch with other jobs gets a warning.
+    An error must mean that nothing was submitted, so a batch with other jobs gets a warning. Without `policies`, the
+    submission is a copy of the running job.
     """
     context = running_context.get()
     if context is None:
@@ -19,9 +20,14 @@ def refuse_own_duplicate(job_ids: Sequence[JobId[Any]]) -> None:
     is_own = [job_id.duplicate and job_id == context.job_id for job_id in job_ids]
     if not any(is_own):
         return
+    if policies is None:
+        policies = [context.spec.get("on_duplicate")]
+    if not any(own and policy != "drop" for own, policy in zip(is_own, policies, strict=True)):
+        return
     message = (
         f"no job was added: the submission has the unique key of job {context.job_id}, which made it, and was "
-        'dropped as its duplicate. To run again, call context.restart(), or submit with on_duplicate="keep"'
+        "dropped as its duplicate. To run again, call context.restart(), or submit without unique_for. "
+        'If it should be dropped, submit with on_duplicate="drop"'
     )
     if all(is_own):
         raise OwnDuplicateError(message)

@@ -18,7 +18,7 @@ import msgspec
 
 from synod._warnings import warn_once
 from synod.serialization._other_types import is_secret, plain_type_of_numpy
-from synod.serialization._records import field_names_by_alias, fields_of, is_record, unparameterized
+from synod.serialization._records import field_names_by_alias, fields_of, is_left_out, is_record, unparameterized
 
 Path = tuple[str | tuple[object], ...]
 """The way to a value: a field's name, or a tuple with a dict's key or a list's index, for each step."""
@@ -35,10 +35,10 @@ _MAX_NAME_CHARACTERS = 30
 class Difference(NamedTuple):
     """One way in which a value changes. The texts never quote a value, which may be secret."""
 
-    kind: Literal["content", "class", "mistaken_record"]
-    """`content`: something is lost. `class`: only the class changes, or the receiver's type normalizes a plain value.
+    kind: Literal["content", "declared", "class"]
+    """`content`: something is lost. `declared`: the type asks for the change, as with a validator or an excluded field.
 
-    `mistaken_record`: a record is taken for another member of its union.
+    `class`: only the class changes.
     """
     path: Path
     problem: str
@@ -59,7 +59,7 @@ class Difference(NamedTuple):
 def refuse_losses(differences: list[Difference], root: str) -> None:
     """Raises ValueError if a value would lose content. Never call it for a result, whose work is done."""
     for difference in differences:
-        if difference.kind != "class":
+        if difference.kind == "content":
             raise ValueError(difference.describe(root))
 
 
@@ -84,8 +84,6 @@ class Comparison:
         self._unions = unions
         self._pending: deque[tuple[Path, Any, Any]] = deque()
         self._found: dict[Hashable, Difference] = {}
-        self._converted: set[Path] = set()
-        """The paths of the plain values that the annotation has converted."""
 
     def run(self, sent: object, arrived: object) -> list[Difference]:
         """Returns the differences. Of several in the same field of a collection's items, it returns the first."""
@@ -118,22 +116,22 @@ class Comparison:
             self._add(Difference("content", path, problem))
         elif is_secret(sent):
             # A serializer may have revealed the secret on purpose.
-            if arrived == _ASTERISKS:
+            if arrived and arrived in (_ASTERISKS, str(sent)):
                 self._add(_masked_secret(path))
         elif self._is_other_member_of_union(sent, arrived):
             self._add(_mistaken_member(path, change, are_records=is_record(sent) and is_record(arrived)))
         elif _is_equivalent(sent, arrived):
             self._compare_contents(path, sent, arrived)
         elif _is_declared_conversion(sent, arrived):
-            self._converted.add(path)
             self._compare_converted(path, sent, arrived)
         elif is_record(sent) and is_record(arrived):
-            lost = ", ".join(name for name in fields_of(sent) if name not in fields_of(arrived))
+            missing = (name for name in fields_of(sent) if name not in fields_of(arrived))
+            lost = ", ".join(name for name in missing if not is_left_out(type(sent), name))
             loss = f", without {lost}" if lost else ""
             remedy = f"annotate it as {type(sent).__name__}, or as a union of classes with a Literal field"
             self._add(Difference("content" if lost else "class", path, f"{change}{loss}: {remedy}"))
             if not lost:
-                self._compare_fields(path, fields_of(sent), fields_of(arrived))
+                self._compare_fields(path, sent, fields_of(arrived))
         else:
             remedy = "declare the type in the receiver's annotation, or convert the value yourself"
             self._add(Difference("content" if _is_garbled(sent, arrived) else "class", path, f"{change}: {remedy}"))
@@ -151,36 +149,44 @@ class Comparison:
         if _is_root_model(sent) or _is_root_model(arrived):
             self._pending.append((path, _without_root_model(sent), _without_root_model(arrived)))
         elif is_record(sent) and isinstance(arrived, Mapping):
-            self._compare_fields(path, fields_of(sent), _by_field_name(arrived, type(sent)))
+            self._compare_fields(path, sent, _by_field_name(arrived, type(sent)))
         elif isinstance(sent, Mapping) and is_record(arrived):
-            self._compare_fields(path, _by_field_name(sent, type(arrived)), fields_of(arrived))
+            self._compare_keys_with_fields(path, _by_field_name(sent, type(arrived)), fields_of(arrived))
         elif isinstance(sent, (*_SEQUENCES, Set)) and isinstance(arrived, (*_SEQUENCES, Set)):
             self._compare_items(path, sent, arrived)
 
     def _compare_contents(self, path: Path, sent: Any, arrived: Any) -> None:
         if type(sent) not in _JSON_TYPES and is_record(sent):
-            self._compare_fields(path, fields_of(sent), fields_of(arrived))
+            self._compare_fields(path, sent, fields_of(arrived))
         elif isinstance(sent, _SEQUENCES):
             self._compare_items(path, sent, arrived)
         elif isinstance(sent, Mapping):
             self._compare_entries(path, sent, arrived)
         elif not _are_equal(sent, arrived):
-            self._add(_masked_secret(path) if is_secret(sent) else self._changed_or_normalized(path))
+            self._add(_masked_secret(path) if is_secret(sent) else _changed(path))
 
-    def _changed_or_normalized(self, path: Path) -> Difference:
-        """A plain value meets the receiver's validators for the first time, and they are meant to change it."""
-        is_normalized = any(path[:length] in self._converted for length in range(len(path) + 1))
-        return _changed(path)._replace(kind="class") if is_normalized else _changed(path)
+    def _compare_fields(self, path: Path, sent: Any, arrived: Mapping[str, Any]) -> None:
+        """Compares the fields of a record with those that arrive."""
+        kept = []
+        for name, value in fields_of(sent).items():
+            if name not in arrived:
+                self._add(_missing((*path, name), "declared" if is_left_out(type(sent), name) else "content"))
+            elif not is_left_out(type(sent), name):
+                kept.append((name, value, arrived[name]))
+            elif not _are_equal(value, arrived[name]):
+                self._add(_changed((*path, name)))
+        self._queue(path, kept, are_fields=True)
 
-    def _compare_fields(self, path: Path, sent: Mapping[str, Any], arrived: Mapping[str, Any]) -> None:
+    def _compare_keys_with_fields(self, path: Path, sent: Mapping[str, Any], arrived: Mapping[str, Any]) -> None:
+        """Compares a dict with the record that it has become, whose class may leave out keys."""
         for name in sent:
             if name not in arrived:
-                self._add(_lost((*path, name)))
+                self._add(_missing((*path, name), "declared"))
         self._queue(path, ((name, sent[name], arrived[name]) for name in sent if name in arrived), are_fields=True)
 
     def _compare_items(self, path: Path, sent: Any, arrived: Any) -> None:
         if len(sent) != len(arrived):
-            self._add(self._changed_or_normalized(path))
+            self._add(_changed(path))
         elif not isinstance(arrived, Set):
             self._queue(path, zip(range(len(sent)), sent, arrived, strict=True))
 
@@ -193,9 +199,8 @@ class Comparison:
             return
         for key in missing:
             problem = "is lost, because another key has the same text in JSON: use str keys"
-            self._add(
-                _lost((*path, (key,))) if isinstance(key, str) else Difference("content", (*path, (key,)), problem)
-            )
+            at = (*path, (key,))
+            self._add(_missing(at, "declared") if isinstance(key, str) else Difference("content", at, problem))
         self._queue(path, ((key, item, arrived[key]) for key, item in sent.items() if key in arrived))
         if len(arrived) > len(sent):
             self._add(_changed(path))
@@ -215,11 +220,11 @@ def _changed(path: Path) -> Difference:
     remedy = (
         "make sure that it is not excluded or private, and that no validator, alias, serializer or rounding changes it"
     )
-    return Difference("content", path, f"arrives with another value: {remedy}")
+    return Difference("declared", path, f"arrives with another value: {remedy}")
 
 
-def _lost(path: Path) -> Difference:
-    return Difference("content", path, "does not arrive: make it a field of the declared type, or leave it out")
+def _missing(path: Path, kind: Literal["content", "declared"]) -> Difference:
+    return Difference(kind, path, "does not arrive: make it a field of the declared type, or leave it out")
 
 
 def _masked_secret(path: Path) -> Difference:
@@ -230,7 +235,7 @@ def _masked_secret(path: Path) -> Difference:
 def _mistaken_member(path: Path, change: str, *, are_records: bool) -> Difference:
     problem = f"{change}, because JSON doesn't tell these members of the union apart"
     if are_records:
-        return Difference("mistaken_record", path, f'{problem}: give each a field such as `kind: Literal["a"] = "a"`')
+        return Difference("content", path, f'{problem}: give each a field such as `kind: Literal["a"] = "a"`')
     return Difference("class", path, f"{problem}: annotate it with one of them")
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
 
@@ -41,10 +42,25 @@ def field_names_by_alias(cls: Any) -> dict[str, str]:
     if hasattr(cls, "__struct_fields__"):
         return dict(zip(cls.__struct_encode_fields__, cls.__struct_fields__, strict=True))
     names = {}
-    for name, field in (cls.model_fields if is_model(cls) else getattr(cls, "__pydantic_fields__", {})).items():
+    for name, field in _pydantic_fields(cls).items():
         aliases = [field.serialization_alias, *getattr(field.validation_alias, "choices", [field.validation_alias])]
         names.update({alias: name for alias in aliases if isinstance(alias, str)})
     return names
+
+
+def is_left_out(cls: Any, name: str) -> bool:
+    """Whether a record's class says that it may leave a field out of its JSON."""
+    if hasattr(cls, "__struct_config__"):
+        return bool(cls.__struct_config__.omit_defaults)
+    field = _pydantic_fields(cls).get(name)
+    if field is None:
+        return name.startswith("_")
+    return bool(field.exclude or getattr(field, "exclude_if", None) or cls.__pydantic_decorators__.model_serializers)
+
+
+def _pydantic_fields(cls: Any) -> Mapping[str, Any]:
+    fields: Mapping[str, Any] = cls.model_fields if is_model(cls) else getattr(cls, "__pydantic_fields__", {})
+    return fields
 
 
 def unparameterized(cls: type) -> type:

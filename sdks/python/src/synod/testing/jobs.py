@@ -101,7 +101,7 @@ class InMemoryJobs:
             ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
                 self._submissions[key] = _Submission(specs, ids)
-        refuse_own_duplicate(ids)
+        refuse_own_duplicate(ids, (spec.get("on_duplicate") for spec in specs))
         return [
             JobId(job_id, replayed=bool(earlier), duplicate=job_id.duplicate, decoder=ResultDecoder.for_job(job))
             for job_id, job in zip(ids, jobs, strict=True)

@@ -155,7 +155,8 @@ class AsyncClient:
                 job's id. The default is a random key, so the client's own retries never create a second job.
             idempotency_key_lifetime: How long the cluster remembers your key: 24 hours by default, at most 7 days.
         """
-        request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
+        spec = encode("JobSpec", job)
+        request = submission(spec, self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = await self._calls.send(request)
         warn_of_submission(answer)
         submitted: JobId[Any] = JobId(
@@ -164,7 +165,7 @@ class AsyncClient:
             duplicate=answer.get("duplicate", False),
             decoder=ResultDecoder.for_job(job),
         )
-        refuse_own_duplicate([submitted])
+        refuse_own_duplicate([submitted], [spec.get("onDuplicate")])
         return submitted
 
     @with_submit_middleware
@@ -196,7 +197,7 @@ class AsyncClient:
             )
             for position, (job_id, decoder) in enumerate(zip(answer["jobIds"], decoders, strict=True))
         ]
-        refuse_own_duplicate(job_ids)
+        refuse_own_duplicate(job_ids, (spec.get("onDuplicate") for spec in specs))
         return job_ids
 
     async def run(

@@ -158,7 +158,8 @@ class Client:
                 job's id. The default is a random key, so the client's own retries never create a second job.
             idempotency_key_lifetime: How long the cluster remembers your key: 24 hours by default, at most 7 days.
         """
-        request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
+        spec = encode("JobSpec", job)
+        request = submission(spec, self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = self._calls.send(request)
         warn_of_submission(answer)
         submitted: JobId[Any] = JobId(
@@ -167,7 +168,7 @@ class Client:
             duplicate=answer.get("duplicate", False),
             decoder=ResultDecoder.for_job(job),
         )
-        refuse_own_duplicate([submitted])
+        refuse_own_duplicate([submitted], [spec.get("onDuplicate")])
         return submitted
 
     @with_submit_middleware
@@ -199,7 +200,7 @@ class Client:
             )
             for position, (job_id, decoder) in enumerate(zip(answer["jobIds"], decoders, strict=True))
         ]
-        refuse_own_duplicate(job_ids)
+        refuse_own_duplicate(job_ids, (spec.get("onDuplicate") for spec in specs))
         return job_ids
 
     def run(
