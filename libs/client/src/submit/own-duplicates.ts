@@ -6,7 +6,7 @@ import type { SubmitResult } from './submit-results.js';
 /**
  * Passes on the answer to the submission of `specs`, unless a handler has submitted only a duplicate of its own job,
  * without asking for it to be dropped. An error must mean that nothing was submitted, so a batch with other jobs gets a
- * warning.
+ * warning. So does `drop`, because the handler may have meant the job as its successor.
  * @throws UnrecoverableError because another try would repeat the handler's work, and be refused again
  */
 export function refuseOwnDuplicate<Answer extends SubmitResult | readonly (SubmitResult | string)[]>(
@@ -18,9 +18,11 @@ export function refuseOwnDuplicate<Answer extends SubmitResult | readonly (Submi
   return submitted.then((answer) => {
     const results = [answer].flat() as (SubmitResult | string)[];
     const isOwn = results.map((result) => isDuplicateOf(attempt.jobId, result));
-    if (!isOwn.some((own, index) => own && specs[index]?.onDuplicate !== 'drop')) return answer;
-    const message = `no job was added, because the submitted job is a duplicate of job ${attempt.jobId}, which has submitted it: to run this job again, call restart(payload), or submit without uniqueForMs. If it should be dropped, submit with onDuplicate: 'drop'`;
-    if (isOwn.every(Boolean)) throw new UnrecoverableError(message);
+    if (!isOwn.includes(true)) return answer;
+    const message = `no job was added, because the submitted job is a duplicate of job ${attempt.jobId}, which has submitted it: to run this job again, call restart(payload), or submit with onDuplicate: 'keep' and without uniqueForMs`;
+    if (isOwn.every(Boolean) && specs.some(({ onDuplicate }) => onDuplicate !== 'drop')) {
+      throw new UnrecoverableError(`${message}. If it should be dropped, submit with onDuplicate: 'drop'`);
+    }
     attempt.warn(message);
     return answer;
   });

@@ -88,13 +88,14 @@ it('a handler that submits only a duplicate of its own job fails, and is not ret
   expect(attempts.map(({ message }) => message)).toEqual([expect.stringContaining('no job was added')]);
 });
 
-it('a handler whose own duplicate asks to be dropped gets that answer, without an error or a warning', async () => {
+it('a handler whose own duplicate asks to be dropped gets that answer and a warning, but no error', async () => {
   const job = { ...keyed, onDuplicate: 'drop' } as const;
   const client = clientOf(async (): Promise<unknown> => {
     const [inBatch] = await client.submitBatch([job, { exec: { command: 'true' } }]);
     return [inBatch?.duplicate, (await client.submit(job)).duplicate];
   });
-  expect({ result: await client.run(job), warnings }).toEqual({ result: [true, true], warnings: [] });
+  expect(await client.run(job)).toEqual([true, true]);
+  expect(String(warnings)).toContain('no job was added');
 });
 
 it('a handler that submits a duplicate of its own job among other jobs is warned', async () => {

@@ -9,10 +9,10 @@ from synod.errors import OwnDuplicateError
 
 
 def refuse_own_duplicate(job_ids: Sequence[JobId[Any]], policies: Iterable[object] | None = None) -> None:
-    """Takes the answer to a submission, and each job's `on_duplicate`. With `drop`, a duplicate is what was asked for.
+    """Takes the answer to a submission, and each job's `on_duplicate`.
 
-    An error must mean that nothing was submitted, so a batch with other jobs gets a warning. Without `policies`, the
-    submission is a copy of the running job.
+    An error must mean that nothing was submitted, so a batch with other jobs gets a warning. So does `drop`, which asks
+    for this outcome. Without `policies`, the submission is a copy of the running job.
     """
     context = running_context.get()
     if context is None:
@@ -22,13 +22,11 @@ def refuse_own_duplicate(job_ids: Sequence[JobId[Any]], policies: Iterable[objec
         return
     if policies is None:
         policies = [context.spec.get("on_duplicate")]
-    if not any(own and policy != "drop" for own, policy in zip(is_own, policies, strict=True)):
-        return
     message = (
         f"no job was added: the submission has the unique key of job {context.job_id}, which made it, and was "
-        "dropped as its duplicate. To run again, call context.restart(), or submit without unique_for. "
-        'If it should be dropped, submit with on_duplicate="drop"'
+        "dropped as its duplicate. To run again, call context.restart(), or submit with "
+        'on_duplicate="keep" and without unique_for'
     )
-    if all(is_own):
-        raise OwnDuplicateError(message)
+    if all(is_own) and any(policy != "drop" for policy in policies):
+        raise OwnDuplicateError(f'{message}. If it should be dropped, submit with on_duplicate="drop"')
     context._warn(message)
