@@ -22,6 +22,8 @@ export interface LogReading {
   next(maxBytes: number): WireGetJobLogsResponseInput | undefined;
   /** Calls `wake` when more output may be available. Returns a function that unsubscribes. */
   onChange(wake: () => void): () => void;
+  /** Called when the coordinator has confirmed that it got every chunk. */
+  confirm?(): void;
   close?(): void;
 }
 
@@ -36,8 +38,8 @@ export interface PushStream {
 export interface LogPusherModules {
   /** Starts reading an attempt's log. Returns undefined if this worker doesn't know the attempt. */
   read(request: WireTailLogs): LogReading | undefined;
-  /** Opens a stream to the coordinator on a dedicated connection. `over` is called when the stream ends. */
-  open(address: string, over: () => void): PushStream;
+  /** Opens a stream to the coordinator on a dedicated connection. `over` is called when the stream ends, with its error if any. */
+  open(address: string, over: (error?: unknown) => void): PushStream;
   /** Called when a log could not be sent to a reader. */
   onFailure?(request: WireTailLogs, error: unknown): void;
 }
@@ -72,6 +74,7 @@ export class LogPusher {
 class LogTail {
   readonly #stream: PushStream;
   #over = false;
+  #isConfirmed = false;
   /** Interrupts the current wait for the network or for more output. */
   #wake: () => void = () => undefined;
   #answer: () => void = () => undefined;
@@ -82,7 +85,10 @@ class LogTail {
     address: string,
     readonly modules: LogPusherModules,
   ) {
-    this.#stream = modules.open(address, () => this.#ended());
+    this.#stream = modules.open(address, (error) => {
+      this.#isConfirmed = !error;
+      this.#ended();
+    });
     this.#stream.on('error', () => this.#ended());
   }
 
@@ -115,6 +121,7 @@ class LogTail {
       reading?.close?.();
     }
     await this.#answered;
+    if (this.#isConfirmed) reading?.confirm?.();
   }
 
   /**

@@ -75,7 +75,7 @@ export interface SessionOwner {
   /** Called before the reports on these attempts count as acknowledged. See {@link WorkerSession.wantsOutcomes}. */
   recorded?(outcomes: readonly WireRecordedOutcome[]): void;
   /**
-   * Lists the running attempts whose output the coordinator should copy: see OutputWritten in agent_service.proto. It is
+   * Lists the attempts whose output the coordinator should copy: see OutputWritten in agent_service.proto. It is
    * called a few times a second. A worker without this callback doesn't wait for copies when it stops either.
    */
   readonly outputToCopy?: (() => readonly WireAttemptRefInput[]) | undefined;

@@ -7,20 +7,21 @@ import { GAP, clearedNote, lineOfRow, readRows } from './log-lines.js';
 jest.mock('../errors.js', () => ({ warn: jest.fn() }));
 beforeEach(() => jest.mocked(warn).mockClear());
 
+const LONG = `${'x'.repeat(4_090)}\nlast\n`;
+
 function anAttempt(attempt: number, log: string, state = 'failed'): Attempt {
   return { attempt, state, startedAtMs: 1, finishedAtMs: 2, message: '', stdoutTail: Buffer.from(log) } as never;
 }
 
 /** Reads the rows of these attempts. A long log is served as its end, which starts within a line. */
 function rowsOf(attempts: Attempt[], keepLogs?: number, lateRows: RowLine[] = []): Promise<string[]> {
-  const logs = () => [{ stream: 'stdout', truncated: true, data: Buffer.from('art\nlast\n') }];
+  const logs = () => [{ stream: 'stdout', truncated: true, data: Buffer.from(LONG) }];
   return readRows({ logs } as unknown as SynodClient, { jobId: 'j', attempts }, lateRows, keepLogs);
 }
 
-const LONG = 'x'.repeat(4_096);
-
 it.each([
   ['the start of a long log', [anAttempt(1, LONG)], [GAP, 'last']],
+  ['the end of a long log', [anAttempt(1, `${LONG}more\n`)], [GAP, 'last', GAP]],
   ['the attempts that a record has dropped', [anAttempt(2, 'last\n')], [GAP, 'last']],
   ['the last rows of a worker that died', [anAttempt(1, '', 'lost')], [GAP, 'last', GAP]],
 ])('a read that lacks %s marks the gap, warns, and returns only whole rows', async (_, attempts, rows) => {

@@ -94,7 +94,11 @@ export async function readLines(client: SynodClient, jobId: string, attempt: Att
     // After a gap, the first line may lack its start.
     return index === 0 ? whole : [GAP, ...whole.slice(1)];
   });
-  return isUnreported(attempt) ? [...lines, GAP] : lines;
+  // A copy that was broken off just stops, so only the record shows that its end is missing.
+  const { stdoutTail } = attempt;
+  const lastPiece = Buffer.concat(pieces.at(-1) ?? []);
+  const hasEnd = lastPiece.subarray(lastPiece.length - stdoutTail.length).equals(stdoutTail);
+  return isUnreported(attempt) || !hasEnd ? [...lines, GAP] : lines;
 }
 
 /** Like {@link readLines}, but waits for the archive, which serves a log only once it has all of it. */

@@ -9,7 +9,14 @@ function add(key: string): void {
   const log = new AttemptLog();
   log.append('x'.repeat(250_000), 0);
   log.close();
-  backlog.add(key, log, () => left.push(key));
+  backlog.add({ jobId: key, attempt: 1, fencingToken: key }, log, () => left.push(key));
+}
+
+/** Sends a log to the archive, and returns the function with which the archive confirms it. */
+function send(key: string): () => void {
+  const reading = backlog.find(key, 1)?.readingFrom(0, 0, true);
+  reading?.next(1);
+  return () => reading?.confirm?.();
 }
 
 beforeEach(() => {
@@ -20,10 +27,11 @@ beforeEach(() => {
 });
 afterEach(() => jest.useRealTimers());
 
-it('a full backlog keeps every log, and has room again when the archive has read one', async () => {
+it('a full backlog keeps every log, and has room again when the archive has confirmed one', async () => {
   const room = backlog.untilRoom();
+  const confirm = send('3');
   expect(left).toEqual([]);
-  backlog.find('3')?.readingFrom(0, 0, true).next(1);
+  confirm();
   await room;
   expect(left).toEqual(['3']);
   expect(jest.getTimerCount()).toBe(0);
@@ -34,12 +42,15 @@ it('after writers have waited in vain, the backlog holds no logs and nobody wait
   jest.advanceTimersByTime(ARCHIVE_WAIT_MS);
   await room;
   add('later');
-  expect([backlog.find('0'), backlog.find('later'), backlog.hasRoom]).toEqual([undefined, undefined, true]);
+  expect([backlog.find('0', 1), backlog.find('later', 1), backlog.hasRoom]).toEqual([undefined, undefined, true]);
 });
 
-it('logs that the archive never reads leave when a much later one is added', () => {
+it('old logs are overdue, and leave only when the archive has passed them over for a much later one', () => {
+  expect(backlog.overdue()).toEqual([]);
   jest.advanceTimersByTime(ARCHIVE_WAIT_MS);
   add('later');
-  expect(backlog.hasRoom).toBe(true);
-  expect(left).not.toContain('later');
+  expect(left).toEqual([]);
+  expect(backlog.overdue()[0]).toEqual({ jobId: '0', attempt: 1, fencingToken: '0' });
+  send('later')();
+  expect([backlog.overdue(), backlog.hasRoom]).toEqual([[], true]);
 });

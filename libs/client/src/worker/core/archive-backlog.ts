@@ -3,8 +3,17 @@ import { ARCHIVE_WAIT_MS, type AttemptLog } from './attempt-log.js';
 
 /** Writers wait while the logs in the backlog have more than this together. */
 const MAX_BYTES = 4 * 1024 * 1024;
+/** A log that has waited this long is overdue. */
+const OVERDUE_MS = 1_000;
+
+interface AttemptRef {
+  readonly jobId: string;
+  readonly attempt: number;
+  readonly fencingToken: string;
+}
 
 interface Entry {
+  readonly ref: AttemptRef;
   readonly log: AttemptLog;
   readonly addedAtMs: number;
   readonly onLeft: () => void;
@@ -30,22 +39,28 @@ export class ArchiveBacklog {
   }
 
   /** Calls `onLeft` when the archive has read the log, or is no longer expected to. */
-  add(key: string, log: AttemptLog, onLeft: () => void): void {
-    const nowMs = this.time.monotonicMs();
-    this.entries.set(key, { log, addedAtMs: nowMs, onLeft });
+  add(ref: AttemptRef, log: AttemptLog, onLeft: () => void): void {
+    const key = `${ref.jobId}/${ref.attempt}`;
+    const addedAtMs = this.time.monotonicMs();
+    this.entries.set(key, { ref, log, addedAtMs, onLeft });
     this.bytes += log.bytes;
     log.whenArchived(() => {
       this.isStalled = false;
       this.remove(key);
+      // The archive reads overdue logs first, so it doesn't want those that it has passed over, as of a deleted job.
+      this.removeUntil(addedAtMs - ARCHIVE_WAIT_MS);
     });
-    for (const [oldKey, { addedAtMs }] of this.entries) {
-      if (!this.isStalled && nowMs - addedAtMs < ARCHIVE_WAIT_MS) break;
-      this.remove(oldKey);
-    }
+    if (this.isStalled) this.removeUntil(addedAtMs);
   }
 
-  find(key: string): AttemptLog | undefined {
-    return this.entries.get(key)?.log;
+  find(jobId: string, attempt: number): AttemptLog | undefined {
+    return this.entries.get(`${jobId}/${attempt}`)?.log;
+  }
+
+  /** Lists the logs that the archive should read next. Unless it is told, it reads a queue's newest log first. */
+  overdue(): AttemptRef[] {
+    const untilMs = this.time.monotonicMs() - OVERDUE_MS;
+    return [...this.entries.values()].filter(({ addedAtMs }) => addedAtMs <= untilMs).map(({ ref }) => ref);
   }
 
   async untilRoom(): Promise<void> {
@@ -55,6 +70,13 @@ export class ArchiveBacklog {
       this.wakeWriters();
     });
     await new Promise<void>((resolve) => this.writers.add(resolve));
+  }
+
+  private removeUntil(untilMs: number): void {
+    for (const [key, { addedAtMs }] of this.entries) {
+      if (addedAtMs > untilMs) return;
+      this.remove(key);
+    }
   }
 
   private remove(key: string): void {

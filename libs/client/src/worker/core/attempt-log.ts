@@ -33,7 +33,9 @@ export class AttemptLog {
   private keptBytes = 0;
   private over = false;
   private onArchived: (() => void) | undefined;
-  /** How far the archive has read. */
+  /** How much has been sent to the archive. */
+  private sent = 0;
+  /** How much the archive has confirmed, which it does only at the end of a stream. */
   private archived = 0;
   /** True from when a writer has waited for the archive in vain until the archive reads again. */
   private isArchiveStalled = false;
@@ -61,8 +63,8 @@ export class AttemptLog {
    * room stays free for an attempt's last lines, which don't wait.
    */
   hasRoomFor(bytes: number): boolean {
-    const unarchived = this.end - this.archived;
-    return unarchived === 0 || unarchived + bytes + TAIL_BYTES <= MAX_KEPT_BYTES || this.isArchiveStalled || this.over;
+    const unsent = this.end - this.sent;
+    return unsent === 0 || unsent + bytes + TAIL_BYTES <= MAX_KEPT_BYTES || this.isArchiveStalled || this.over;
   }
 
   /** Whether the log, with this many more bytes, would be too long for its job's record and not wholly archived. */
@@ -71,7 +73,7 @@ export class AttemptLog {
     return end >= TAIL_BYTES && end > this.archived;
   }
 
-  /** Calls `listener` when the archive has read to the end. It replaces the previous listener. */
+  /** Calls `listener` when the archive has confirmed the whole log. It replaces the previous listener. */
   whenArchived(listener: () => void): void {
     this.onArchived = listener;
   }
@@ -156,10 +158,13 @@ export class AttemptLog {
         }
         const truncated = piece.position > position;
         position = piece.position + piece.data.length;
-        if (isArchive) this.noteArchived(position);
+        if (isArchive) this.noteSent(position);
         return { ...piece, stream: 'LOG_STREAM_STDOUT', truncated, times: [...piece.times] };
       },
       onChange: (wake) => this.onChange(wake),
+      confirm: () => {
+        if (isArchive) this.noteArchived(position);
+      },
     };
   }
 
@@ -175,10 +180,14 @@ export class AttemptLog {
     return () => this.readers.delete(wake);
   }
 
-  private noteArchived(position: number): void {
-    this.archived = position;
+  private noteSent(position: number): void {
+    this.sent = position;
     this.isArchiveStalled = false;
     this.wakeWriter?.();
+  }
+
+  private noteArchived(position: number): void {
+    this.archived = position;
     if (position === this.end) this.onArchived?.();
   }
 

@@ -439,12 +439,12 @@ export class AttemptRunner {
     if (attempt.writtenLog !== undefined && !isForgotten(attempt)) this.keepLog(attempt, attempt.writtenLog);
   }
 
-  private keepLog({ jobId, attempt, queue, waitsForArchive }: HeldAttempt, log: AttemptLog): void {
+  private keepLog({ jobId, attempt, fencingToken, queue, waitsForArchive }: HeldAttempt, log: AttemptLog): void {
     const addToRecent = () => this.recentLogs.add({ jobId, attempt, queue }, log);
     const backlog = waitsForArchive && log.needsArchive() ? this.modules.archiveBacklog?.() : undefined;
     if (backlog === undefined) return addToRecent();
     log.close();
-    backlog.add(`${jobId}/${attempt}`, log, addToRecent);
+    backlog.add({ jobId, attempt, fencingToken }, log, addToRecent);
   }
 
   /** The log of an attempt that is running on this worker or finished recently. */
@@ -453,7 +453,7 @@ export class AttemptRunner {
       if (held.jobId !== jobId || held.attempt !== attempt || isForgotten(held)) continue;
       return held.state.kind === 'ended' ? held.writtenLog : held.readableLog();
     }
-    return this.recentLogs.find(jobId, attempt) ?? this.modules.archiveBacklog?.()?.find(`${jobId}/${attempt}`);
+    return this.recentLogs.find(jobId, attempt) ?? this.modules.archiveBacklog?.()?.find(jobId, attempt);
   }
 
   /** Lists the running attempts whose logs the cluster should copy: long attempts, and those whose logs fill up. */

@@ -163,7 +163,7 @@ export class Session {
         recorded: (outcomes) => {
           for (const outcome of outcomes) modules.events.emitRecorded(outcome.fencingToken, outcome);
         },
-        outputToCopy: () => this.runner.outputToCopy(),
+        outputToCopy: () => [...this.runner.outputToCopy(), ...this.archiveBacklog.overdue()],
       },
     );
     this.warnings = new AttemptWarnings(workerId, systemTime);

@@ -15,7 +15,7 @@ export interface CopyLimits {
   readonly maxActive: number;
   /** Lower than `maxActive`, so that one queue never makes another one wait. */
   readonly maxActivePerQueue: number;
-  /** If true, a queue's newest task runs first. By default, its oldest does. */
+  /** If true, a queue's newest task runs first, unless another one is preferred. By default, its oldest does. */
   readonly newestFirst?: boolean;
 }
 
@@ -33,6 +33,7 @@ export interface CopySchedulerModules<Task> {
 interface Entry<Task> {
   readonly task: Task;
   readonly order: number;
+  isPreferred?: true;
   failures: number;
   /** The tick from which the task may run. */
   dueTick: number;
@@ -100,6 +101,12 @@ export class CopyScheduler<Task extends CopyTask> {
     const surplus = this.pool.nextToEvict({ maxCount: this.limits.maxTasks });
     if (surplus !== undefined) this.giveUp(surplus);
     this.startNext();
+  }
+
+  /** With `newestFirst`, lets a log's task run before those of its queue that are not preferred. */
+  prefer(id: LogId): void {
+    const entry = this.entries.get(keyOf(id));
+    if (entry !== undefined) entry.isPreferred = true;
   }
 
   /** Removes a log's task, and aborts it if it is running. */
@@ -173,7 +180,7 @@ export class CopyScheduler<Task extends CopyTask> {
     for (const [queue, line] of this.lines) {
       if (this.active.size >= maxActive) return;
       if ((this.activeByQueue.get(queue)?.size ?? 0) >= maxActivePerQueue) continue;
-      const [entry] = newestFirst ? [...line].slice(-1) : line;
+      const [entry] = newestFirst ? [preferredOrNewest([...line])] : line;
       if (entry === undefined) continue;
       line.delete(entry);
       this.lines.delete(queue);
@@ -208,6 +215,10 @@ export class CopyScheduler<Task extends CopyTask> {
     this.forget(task);
     this.modules.onGivenUp(task);
   }
+}
+
+function preferredOrNewest<Task>(line: readonly Entry<Task>[]): Entry<Task> | undefined {
+  return line.find(({ isPreferred }) => isPreferred) ?? line.at(-1);
 }
 
 function addTo<Item>(groups: Map<string, Set<Item>>, name: string, item: Item): void {

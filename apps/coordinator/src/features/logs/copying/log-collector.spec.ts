@@ -200,6 +200,16 @@ describe('log collector', () => {
     expect(bench.copied.slice(4)).toEqual(jobIds.slice(-1));
   });
 
+  it('copies first, in their order, the finished attempts that their worker announces', async () => {
+    const bench = new Bench();
+    const jobIds = Array.from({ length: 10 }, () => bench.run({ ...LARGE, ...FAILED }));
+    bench.announce(...jobIds.slice(5, 7));
+    bench.collector.outputWritten('w2', [{ jobId: jobIds[4] ?? '', attempt: 1 }]);
+    for (const copy of bench.copies.slice(0, 3)) copy.end();
+    await settled();
+    expect(bench.copied.slice(4)).toEqual([jobIds[5], jobIds[6], jobIds[9]]);
+  });
+
   it('follows an attempt that its own worker announces, and stops when the attempt is lost', () => {
     const bench = new Bench();
     const jobId = bench.start();

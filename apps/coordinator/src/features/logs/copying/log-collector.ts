@@ -125,6 +125,8 @@ export class LogCollector implements OutputCopier {
 
   outputWritten(workerId: string, attempts: readonly LogId[]): void {
     for (const { jobId, attempt } of attempts) {
+      // The worker keeps this log until it is copied, so the queue's newer logs must not pass it for ever.
+      if (this.finished.get({ jobId, attempt })?.source === workerId) this.finished.prefer({ jobId, attempt });
       const job = this.modules.view.job(jobId);
       const last = job?.attempts.at(-1);
       if (job === undefined || last?.attempt !== attempt || last.workerId !== workerId || last.end) continue;
