@@ -69,7 +69,7 @@ export interface SessionStream {
 
 /** Copies the output of attempts from their workers. */
 export interface OutputCopier {
-  /** Called when a worker names running attempts whose output should be copied from now on. */
+  /** Called when a worker names attempts whose output should be copied from now on. */
   outputWritten(workerId: string, attempts: readonly Pick<AttemptRef, 'jobId' | 'attempt'>[]): void;
   /** Resolves when the output of the worker's finished attempts is copied, or when no copy was finished in `waitMs`. */
   untilCopied(workerId: string, waitMs?: number): Promise<void>;

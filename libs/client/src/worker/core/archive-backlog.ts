@@ -57,7 +57,7 @@ export class ArchiveBacklog {
     return this.entries.get(`${jobId}/${attempt}`)?.log;
   }
 
-  /** Lists the logs that the archive should read next. Unless it is told, it reads a queue's newest log first. */
+  /** Lists the logs that the archive should read next. Unless it is told, it reads the newest log first. */
   overdue(): AttemptRef[] {
     const untilMs = this.time.monotonicMs() - OVERDUE_MS;
     return [...this.entries.values()].filter(({ addedAtMs }) => addedAtMs <= untilMs).map(({ ref }) => ref);

@@ -15,7 +15,7 @@ export interface CopyLimits {
   readonly maxActive: number;
   /** Lower than `maxActive`, so that one queue never makes another one wait. */
   readonly maxActivePerQueue: number;
-  /** If true, a queue's newest task runs first, unless another one is preferred. By default, its oldest does. */
+  /** If true, a queue's sources take turns with their preferred or else newest tasks. By default, its oldest task runs. */
   readonly newestFirst?: boolean;
 }
 
@@ -103,7 +103,7 @@ export class CopyScheduler<Task extends CopyTask> {
     this.startNext();
   }
 
-  /** With `newestFirst`, lets a log's task run before those of its queue that are not preferred. */
+  /** With `newestFirst`, lets a log's task run before those of its queue and source that are not preferred. */
   prefer(id: LogId): void {
     const entry = this.entries.get(keyOf(id));
     if (entry !== undefined) entry.isPreferred = true;
@@ -180,7 +180,7 @@ export class CopyScheduler<Task extends CopyTask> {
     for (const [queue, line] of this.lines) {
       if (this.active.size >= maxActive) return;
       if ((this.activeByQueue.get(queue)?.size ?? 0) >= maxActivePerQueue) continue;
-      const [entry] = newestFirst ? [preferredOrNewest([...line])] : line;
+      const [entry] = newestFirst ? [this.pickFrom([...line])] : line;
       if (entry === undefined) continue;
       line.delete(entry);
       this.lines.delete(queue);
@@ -188,6 +188,19 @@ export class CopyScheduler<Task extends CopyTask> {
       if (this.modules.isReachable(entry.task.source)) this.start(entry);
       else addTo(this.parked, entry.task.source, entry);
     }
+  }
+
+  /** Sources take turns, because a worker that is stopping leaves if nothing is copied from it for a few seconds. */
+  private pickFrom(line: readonly Entry<Task>[]): Entry<Task> | undefined {
+    const waiting = new Set(line.map(({ task }) => task.source));
+    const source = [...this.bySource.keys()].find((candidate) => waiting.has(candidate));
+    const entries = source && this.bySource.get(source);
+    if (!entries) return undefined;
+    // The source moves to the end of the map.
+    this.bySource.delete(source);
+    this.bySource.set(source, entries);
+    const own = line.filter(({ task }) => task.source === source);
+    return own.find(({ isPreferred }) => isPreferred) ?? own.at(-1);
   }
 
   private start(entry: Entry<Task>): void {
@@ -215,10 +228,6 @@ export class CopyScheduler<Task extends CopyTask> {
     this.forget(task);
     this.modules.onGivenUp(task);
   }
-}
-
-function preferredOrNewest<Task>(line: readonly Entry<Task>[]): Entry<Task> | undefined {
-  return line.find(({ isPreferred }) => isPreferred) ?? line.at(-1);
 }
 
 function addTo<Item>(groups: Map<string, Set<Item>>, name: string, item: Item): void {

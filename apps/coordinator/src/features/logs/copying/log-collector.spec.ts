@@ -210,6 +210,22 @@ describe('log collector', () => {
     expect(bench.copied.slice(4)).toEqual([jobIds[5], jobIds[6], jobIds[9]]);
   });
 
+  it("lets a queue's workers take turns, so that none waits behind another's backlog", async () => {
+    const bench = new Bench();
+    bench.sessions.set('w2', { tail: () => () => undefined, assistsCopies: true });
+    bench.state.apply({ type: 'openAgentSession', worker: aWorker('w2'), held: [] });
+    bench.announce(...Array.from({ length: 10 }, () => bench.run({ ...LARGE, ...FAILED })));
+    const [jobId = ''] = bench.state.submit(1);
+    bench.state.assign(jobId, 'w2');
+    const reports = [
+      { ...bench.state.refOf(jobId), startedAtMs: 1, finishedAtMs: 2, end: anEnd({ ...LARGE, ...FAILED }) },
+    ];
+    bench.collector.applied(bench.state.apply({ type: 'reportAttempts', workerId: 'w2', incarnation: 1, reports }));
+    for (const copy of bench.copies.slice(0, 2)) copy.end();
+    await settled();
+    expect(bench.copied).toContain(jobId);
+  });
+
   it('follows an attempt that its own worker announces, and stops when the attempt is lost', () => {
     const bench = new Bench();
     const jobId = bench.start();
