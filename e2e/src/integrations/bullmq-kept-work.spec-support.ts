@@ -9,6 +9,9 @@ import { untilPasses } from '../index.js';
 export interface Suite {
   /** Calls `useSynod` again, which is like starting another process, and returns the test's queue in it. */
   readonly newQueue: (options?: UseSynodOptions) => Queue;
+  readonly addresses: () => readonly string[];
+  /** Counts a queue's jobs in the cluster, including those that BullMQ doesn't show. */
+  readonly countJobs: (queue: string) => Promise<number>;
   readonly workerToken: () => string;
   readonly open: <Closable extends { close(): Promise<void> }>(closable: Closable) => Closable;
 }
@@ -55,6 +58,23 @@ export function testKeptWork(suite: Suite): void {
       suite.newQueue({ sharedQueues: true });
       await suite.open(new Queue(queue.name, options)).add('job', {});
       expect(await queue.getWaitingCount()).toBe(1);
+    });
+
+    test("a prefix separates databases, and a program that shares it neither runs nor removes the other's jobs", async () => {
+      const shop = suite.open(new Queue(queue.name, { connection: { db: 1 }, prefix: 'shop' }));
+      await shop.add('real', {});
+      expect(await queue.getWaitingCount()).toBe(0);
+
+      // Another spelling of the addresses hides the first program from the second, as another process would.
+      suite.newQueue({ addresses: [...suite.addresses(), ...suite.addresses()] });
+      const other = { connection: { db: 2 }, prefix: 'shop' };
+      await expect(suite.open(new Queue(queue.name, other)).obliterate()).rejects.toMatchObject(REFUSAL);
+      const processor = jest.fn(never);
+      const errors: Error[] = [];
+      work(processor, other).on('error', (error) => errors.push(error));
+      await untilPasses('the return of the job', async () => expect(await shop.getDelayedCount()).toBe(1));
+      expect(errors[0]).toMatchObject(REFUSAL);
+      expect(processor).not.toHaveBeenCalled();
     });
 
     test("repeat is refused in a bulk and in a flow, but not in the copy of a scheduler's job", async () => {
@@ -113,6 +133,13 @@ export function testKeptWork(suite: Suite): void {
         await queue.obliterate();
         await queue.add('next', {}, { deduplication });
         expect(await waitingNames()).toEqual(['next']);
+      });
+
+      test('obliterate leaves one mark of ended ttls, however many there were', async () => {
+        await queue.obliterate();
+        await (await queue.add('first', {}, { deduplication })).remove();
+        await queue.obliterate();
+        expect(await suite.countJobs(queue.name)).toBe(1);
       });
 
       test('a ttl drops the jobs with its id that have no ttl, however they are added', async () => {

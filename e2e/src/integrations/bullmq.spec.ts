@@ -1013,6 +1013,12 @@ describe('BullMQ on a cluster that requires tokens', () => {
   });
 
   testKeptWork({
+    addresses: () => cluster.addresses,
+    async countJobs(name) {
+      const jobs = [];
+      for await (const job of cluster.client.list({ queue: name })) jobs.push(job);
+      return jobs.length;
+    },
     newQueue(options) {
       useSynod({ addresses: cluster.addresses, token: tokens.operator, workerToken: tokens.worker, ...options });
       return open(new Queue(queue.name, { connection }));

@@ -17,7 +17,7 @@ import { settingsMethods } from './queue-settings.js';
 import { MISSING_CLIENT } from './redis/client.js';
 import { REDIS_KEYS } from './redis/keys.js';
 import { locationOf, type RedisLocation } from './redis/locations.js';
-import { checkSeparation } from './redis/separation.js';
+import { checkNewestJob, checkSeparation, databaseToCheck } from './redis/separation.js';
 import { checkSettings, refusedMethods } from './refusals.js';
 import { schedulerMethods } from './schedulers/methods.js';
 import { readQueue, type Scope } from './scope.js';
@@ -70,21 +70,29 @@ export class SynodBackend extends EventEmitter {
   // These are hidden at run time too, because programs log jobs, and each job refers to its backend.
   readonly #connection: Connection;
   readonly #scope: Scope;
+  /** False for a `FlowProducer`, which has no queue, and for a `Worker`, which checks each job. */
+  readonly #checksQueue: boolean;
   readonly #prefix: string | undefined;
   readonly #location: RedisLocation | undefined;
   readonly #requests = new Set<Promise<unknown>>();
   #reached: Promise<unknown> | undefined;
+  #checked: Promise<void> | undefined;
 
   constructor(connection: Connection, name: string, options: Options, role: Role) {
     super();
     this.#connection = connection;
+    this.#checksQueue = name !== '' && !role?.withBlockingConnection;
     this.#prefix = options.prefix;
     this.#location = locationOf(options.connection);
     // A `FlowProducer` has no queue of its own, so each job of a flow is checked instead.
     if (name) this.#checkSeparation(name, options.prefix);
+    const { prefix = DEFAULT_PREFIX } = options;
+    // The default prefix is accepted only with database 0, but the jobs of a flow can have any prefix.
+    const skipsDatabase = connection.options.sharedQueues || (name && prefix === DEFAULT_PREFIX);
     this.#scope = {
       client: connection.acquire(),
       queue: queueNameOf(name, options.prefix),
+      db: skipsDatabase ? undefined : databaseToCheck(this.#location, prefix),
       activeJobs: connection.activeJobs,
       limitKey: connection.options.limitKey,
     };
@@ -184,6 +192,16 @@ export class SynodBackend extends EventEmitter {
     if (!sharedQueues) checkSeparation(this.#location, { name, prefix, addresses });
   }
 
+  /** With a Redis database other than 0, no request is sent until the queue is known not to be another database's. */
+  #afterCheck(request: () => Promise<unknown>): Promise<unknown> {
+    if (!this.#scope.db || !this.#checksQueue) return request();
+    this.#checked ??= checkNewestJob(this.#scope).catch((error: unknown) => {
+      this.#checked = undefined;
+      throw error;
+    });
+    return this.#checked.then(request);
+  }
+
   async #shutDown(force: boolean): Promise<void> {
     this.feed?.close();
     await this.intake?.close();
@@ -198,7 +216,7 @@ export class SynodBackend extends EventEmitter {
       (method: Request): Request =>
       async (...args) => {
         if (this.closing) throw connectionClosed();
-        const request = method(...args);
+        const request = this.#afterCheck(() => method(...args));
         this.#requests.add(request);
         try {
           return await request;

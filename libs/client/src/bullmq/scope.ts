@@ -7,6 +7,8 @@ export interface Scope {
   readonly client: SynodClient;
   /** The queue's name in Synod. */
   readonly queue: string;
+  /** The Redis database that new jobs record, and that the queue's jobs must have. Undefined if it doesn't matter. */
+  readonly db?: number | undefined;
   /** The jobs that the workers of this process are running. */
   readonly activeJobs: ActiveJobs;
   /** The program's function that gives each new job its limit key. */

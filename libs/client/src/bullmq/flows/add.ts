@@ -88,7 +88,7 @@ function stepsOf(scope: Scope, node: FlowNode): StepSpec[] {
   }));
   checkNotRepeated(node.jobData.opts);
   const { delay = 0 } = node.jobData.opts;
-  const envelope = envelopeOf(node.jobData, children);
+  const envelope = envelopeOf(scope, node.jobData, children);
   const { name, data } = envelope;
   const spec = setLimitKey(specOf(node.queue, envelope), scope.limitKey, { queueName: node.queueName, name, data });
   const job = {
@@ -150,7 +150,7 @@ export async function addFlows(scope: Scope, entries: readonly Entry[]): Promise
       const rootScope = { ...scope, queue: root.queue };
       const single = root.parentKeyOpts.addToWaitingChildren
         ? undefined
-        : additionOf(rootScope, root.queueName, envelopeOf(root.jobData));
+        : additionOf(rootScope, root.queueName, envelopeOf(scope, root.jobData));
       return { root, rootScope, single };
     });
   const ids = new Map<FlowNode, string>();

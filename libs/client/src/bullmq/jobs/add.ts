@@ -64,7 +64,7 @@ async function submitNew(scope: Scope, additions: readonly Addition[]): Promise<
 }
 
 export function addMethods(scope: Scope, queueName: string) {
-  const translate = (job: JobJson) => additionOf(scope, queueName, envelopeOf(job));
+  const translate = (job: JobJson) => additionOf(scope, queueName, envelopeOf(scope, job));
   return {
     async addJob(job) {
       const addition = translate(job);

@@ -10,7 +10,7 @@ import type { Scope } from '../scope.js';
 import { findJob, readEnvelope, readId } from './find.js';
 import { isPrefetched, stateOf } from './json.js';
 import { answerOf, submitJob, type Addition } from './submit.js';
-import { findThrottling, isThrottling, readTtlKey, submitThrottled } from './throttle.js';
+import { findThrottling, isThrottling, readTtl, submitThrottled } from './throttle.js';
 
 /** The longest lifetime of an idempotency key. */
 const MAX_TTL_MS = 7 * 86_400_000;
@@ -81,15 +81,16 @@ async function throttle(
   ttlMs: number,
 ): Promise<string> {
   const { spec, jobId } = addition;
-  const [existing, [unfinished], ttlKey] = await Promise.all([
+  const [existing, [unfinished], ttl] = await Promise.all([
     jobId ? findJob(scope, jobId) : undefined,
     currentHolders(scope, options.id),
-    readTtlKey(scope, options.id),
+    readTtl(scope, options.id),
   ]);
   if (jobId && existing) return jobId;
-  const result = unfinished ? undefined : await submitThrottled(scope, addition, { id: options.id, ttlKey, ttlMs });
+  const known = unfinished ?? ttl.holder;
+  const result = known ? undefined : await submitThrottled(scope, addition, ttl, { id: options.id, ttlMs });
   if (result) return jobId || result.jobId;
-  const holder = unfinished ?? (await findThrottling(scope, options.id));
+  const holder = known ?? (await findThrottling(scope, options.id));
   if (holder && options.reschedule) await moveStart(scope, holder, spec);
   // If the first job has ended and was not kept, the answer is an id without a job, as it is on Redis.
   return holder ? readId(scope, holder) : randomUUID();

@@ -1,6 +1,7 @@
 import type { JobJson, JobSchedulerJobOptions } from 'bullmq';
 import type { JobSpec, SynodClient, ValueOwner } from '../../index.js';
 import { collect } from '../lists.js';
+import type { Scope } from '../scope.js';
 
 /** The payload of a BullMQ job, which is stored as JSON. Later versions must be able to read it. */
 export interface Envelope {
@@ -11,6 +12,8 @@ export interface Envelope {
   readonly timestamp?: number;
   readonly repeatJobKey?: string | undefined;
   readonly children?: readonly Child[] | undefined;
+  /** The Redis database of the program that added the job, if only a prefix keeps it from other databases' jobs. */
+  readonly db?: number | undefined;
   /** The last attempt before a retry reset `attemptsMade`. */
   readonly madeResetAt?: number;
   /** The last attempt before a retry reset `attemptsStarted`. */
@@ -41,8 +44,9 @@ export function textOf(bytes: Uint8Array | undefined): string {
   return decoder.decode(bytes);
 }
 
-export function envelopeOf({ name, data, opts, timestamp }: JobJson, children?: readonly Child[]): Envelope {
-  return { name, data: JSON.parse(data ?? '{}'), opts, timestamp, children };
+export function envelopeOf({ db }: Scope, job: JobJson, children?: readonly Child[]): Envelope {
+  const { name, data, opts, timestamp } = job;
+  return { name, data: JSON.parse(data ?? '{}'), opts, timestamp, children, db };
 }
 
 export function encode(envelope: Envelope): Uint8Array {

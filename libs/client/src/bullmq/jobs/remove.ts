@@ -15,7 +15,7 @@ import { hasKeptJob } from './deduplication.js';
 import { findJob, getRecord, readId } from './find.js';
 import { stateOf } from './json.js';
 import { jobsIn } from './list.js';
-import { endTtl, isThrottling } from './throttle.js';
+import { endAllTtls, endTtl, isThrottling } from './throttle.js';
 
 /**
  * Removes a job that is not active. Returns false if the job has finished since it was read, and rejects with `aborted`
@@ -153,7 +153,7 @@ export function removeMethods(scope: Scope) {
         await removeJobs(scope, await collect(client.list({ ...filter, states, view: 'summary', pageSize: 1_000 })));
       }
       // A `ttl` may outlast its job, so nothing shows whether the queue has one.
-      await endTtl(scope);
+      await endAllTtls(scope);
       await resetSettings(scope);
       return 0;
     },

@@ -2,34 +2,63 @@
 // by hand ends that time, but the cluster can't free such a key. So the removal leaves an end mark, which is a cancelled
 // job that BullMQ doesn't see. The idempotency key of each later job depends on the newest marks.
 import { SynodClientError, type Job, type SubmitResult } from '../../index.js';
-import { hasCode, refuse } from '../errors.js';
+import { hasCode, ignoring, refuse } from '../errors.js';
+import { collect, mapInParallel } from '../lists.js';
 import { hashOf, keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { newestWithKey } from './find.js';
 import { refusingOldCluster, type Addition } from './submit.js';
 
 const TTL_LABEL = 'bullmq.ttl';
+/** Each job names the mark that it follows, so that one read of the id's newest job finds that mark too. */
+const MARK_LABEL = 'bullmq.ttl-end';
 /** No worker has this handler. */
 const END_MARK_HANDLER = 'bullmq-ttl-end';
-/** The key of the marks for a whole queue. The key of a mark for one id starts with it. */
-const END_MARK_KEY = 'ttl-end';
+/** The key of the marks for a whole queue. A mark for one id has the same key as that id's jobs. */
+const QUEUE_MARK_KEY = 'ttl-end';
 /** Keeps a mark from counting as a waiting job in the moment before it is cancelled. */
 const END_MARK_DELAY_MS = 86_400_000;
 
-/** Returns the idempotency key that stands for the `ttl` of a deduplication id. */
-export async function readTtlKey(scope: Scope, id: string): Promise<string> {
-  const key = keyOf('throttle', id);
-  const marks = await Promise.all([newestWithKey(scope, END_MARK_KEY), newestWithKey(scope, `${END_MARK_KEY}:${key}`)]);
-  const markIds = marks.map((mark) => mark?.jobId ?? '').join('');
-  return markIds ? `${scope.queue}:${hashOf(markIds, 12)}:${key}` : `${scope.queue}:${key}`;
+/** What the cluster shows of the `ttl` of a deduplication id. */
+export interface Ttl {
+  /** The job whose `ttl` is running, if that job is still kept. */
+  readonly holder: Job | undefined;
+  /** The id of the newest mark for this deduplication id, or the empty string. */
+  readonly markId: string;
+  readonly idempotencyKey: string;
 }
 
-/** Ends the `ttl` of a job that has been removed, or else every `ttl` of the queue. */
-export async function endTtl({ client, queue }: Scope, job?: Job): Promise<void> {
+export async function readTtl(scope: Scope, id: string): Promise<Ttl> {
+  const key = keyOf('throttle', id);
+  const [queueMark, newest] = await Promise.all([newestWithKey(scope, QUEUE_MARK_KEY), newestWithKey(scope, key)]);
+  const isMark = newest?.spec.handler?.handler === END_MARK_HANDLER;
+  const markId = isMark ? newest.jobId : (newest?.spec.labels?.[MARK_LABEL] ?? '');
+  const markIds = (queueMark?.jobId ?? '') + markId;
+  return {
+    holder: newest && isThrottling(newest) ? newest : undefined,
+    markId,
+    idempotencyKey: markIds ? `${scope.queue}:${hashOf(markIds, 12)}:${key}` : `${scope.queue}:${key}`,
+  };
+}
+
+/** Ends the `ttl` of a job that has been removed. */
+export function endTtl(scope: Scope, { spec }: Job): Promise<void> {
+  return addMark(scope, spec.uniqueKey ?? '');
+}
+
+/** Ends every `ttl` of a queue whose jobs have been removed. The new mark makes all earlier ones needless. */
+export async function endAllTtls(scope: Scope): Promise<void> {
+  const { client, queue } = scope;
+  const earlier = await collect(client.list({ queue, handler: END_MARK_HANDLER, states: ['cancelled'] }));
+  await addMark(scope, QUEUE_MARK_KEY);
+  await mapInParallel(earlier, ({ jobId }) => client.delete(jobId, { immediate: true }).catch(ignoring('notFound')));
+}
+
+async function addMark({ client, queue }: Scope, uniqueKey: string): Promise<void> {
   const { jobId } = await client.submit({
     queue,
     handler: { handler: END_MARK_HANDLER },
-    uniqueKey: job ? `${END_MARK_KEY}:${job.spec.uniqueKey}` : END_MARK_KEY,
+    uniqueKey,
     onDuplicate: 'allow',
     delayMs: END_MARK_DELAY_MS,
     // With a keep policy, the queue's completed jobs don't push the mark out of the history.
@@ -42,14 +71,15 @@ export async function endTtl({ client, queue }: Scope, job?: Job): Promise<void>
 export async function submitThrottled(
   { client }: Scope,
   { spec }: Addition,
-  { id, ttlKey, ttlMs }: { readonly id: string; readonly ttlKey: string; readonly ttlMs: number },
+  { markId, idempotencyKey }: Ttl,
+  { id, ttlMs }: { readonly id: string; readonly ttlMs: number },
 ): Promise<SubmitResult | undefined> {
-  const labels = { ...spec.labels, [TTL_LABEL]: String(ttlMs) };
+  const labels = { ...spec.labels, [TTL_LABEL]: String(ttlMs), ...(markId && { [MARK_LABEL]: markId }) };
   try {
     return await client.submit(
       // A refused submission doesn't say which job has the idempotency key. The unique key serves to find it.
       { ...spec, labels, uniqueKey: keyOf('throttle', id), onDuplicate: 'allow' },
-      { idempotencyKey: ttlKey, idempotencyKeyLifetimeMs: ttlMs },
+      { idempotencyKey, idempotencyKeyLifetimeMs: ttlMs },
     );
   } catch (error) {
     if (error instanceof SynodClientError && error.facts.reason === 'IDEMPOTENCY_KEY_REUSED') return undefined;

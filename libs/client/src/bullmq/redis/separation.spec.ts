@@ -5,12 +5,11 @@ function use(connection: object, name: string, prefix = 'bull', addresses?: stri
   checkSeparation(locationOf(connection), { name, prefix, addresses });
 }
 
-it.each(['bull', 'shop', 'shop-12'])(
-  'database 2 is refused with the prefix %s, which others may have too',
-  (prefix) => {
-    expect(() => use({ db: 2 }, 'a', prefix)).toThrow(/database 2.*-db2".*strands the jobs.*sharedQueues: true/);
-  },
-);
+it('a database is refused without a prefix, and so is a second database with the same prefix', () => {
+  expect(() => use({ db: 2 }, 'a')).toThrow(/database 2.*-db2".*strands the jobs.*sharedQueues: true/);
+  use({ db: 2 }, 'a', 'shop');
+  expect(() => use({ db: 3 }, 'a', 'shop')).toThrow('localhost:6379/2 and localhost:6379/3');
+});
 
 it('a keyPrefix is refused unless the prefix starts with it', () => {
   expect(() => use({ keyPrefix: 'shop:' }, 'a')).toThrow('such as "shop:bull"');
@@ -34,6 +33,7 @@ it('masters of one name behind different sentinels are different servers', () =>
 
 it.each<[string, Parameters<typeof use>, Parameters<typeof use>]>([
   ['prefixes with the numbers of the databases', [{ db: 3 }, 'd', 'bull-db3'], [{ db: 4 }, 'd', 'bull-db4']],
+  ['different databases and prefixes', [{}, 'j'], [{ db: 1 }, 'j', 'staging']],
   ['different names', [{ host: 'east' }, 'e'], [{ host: 'west' }, 'f']],
   ['different prefixes', [{ host: 'east' }, 'g'], [{ host: 'west' }, 'g', 'west']],
   ['different clusters', [{ host: 'east' }, 'h', 'bull', ['one:1']], [{ host: 'west' }, 'h', 'bull', ['two:1']]],

@@ -1,7 +1,10 @@
 // Redis keeps two queues of one name apart if they are in different databases, on different servers or under different
 // key prefixes. Synod doesn't, because stored queues must keep their names. So it refuses a queue that it might merge.
-import { refuse } from '../errors.js';
+import { refusal } from '../errors.js';
+import type { Envelope } from '../jobs/envelope.js';
+import { readShownEnvelope } from '../jobs/find.js';
 import { DEFAULT_PREFIX } from '../names.js';
+import type { Scope } from '../scope.js';
 import type { RedisLocation } from './locations.js';
 
 const MAX_REMEMBERED_QUEUES = 10_000;
@@ -26,11 +29,10 @@ export function checkSeparation(location: RedisLocation | undefined, queue: Queu
     );
   }
   const { server, db, keyPrefix } = location;
-  // The other program is usually another process, and may have the same prefix. Only the number proves a difference.
-  if (db !== 0 && !prefix.match(/\d+/g)?.includes(String(db))) {
+  if (db !== 0 && prefix === DEFAULT_PREFIX) {
     refuseMerge(
       `Keeping the queue "${name}" apart by the Redis database ${db}`,
-      `Give it a prefix that has this number in it, such as "${prefix}-db${db}"`,
+      `Give it a prefix of its own, such as "${prefix}-db${db}"`,
     );
   }
   if (!prefix.startsWith(keyPrefix)) {
@@ -47,8 +49,38 @@ export function checkSeparation(location: RedisLocation | undefined, queue: Queu
   if (firstLocations.size < MAX_REMEMBERED_QUEUES) firstLocations.set(key, here);
 }
 
+/**
+ * Returns the database that a queue's jobs record and are checked against, because another process may use the same
+ * prefix with another database. A prefix that has the database's number in it needs no such check.
+ */
+export function databaseToCheck(location: RedisLocation | undefined, prefix: string): number | undefined {
+  return prefix.match(/\d+/g)?.includes(String(location?.db)) ? undefined : location?.db;
+}
+
+/** Returns the error for a job that was added with another Redis database than this process uses. */
+export function foreignJobError({ queue, db }: Scope, job: Envelope): Error | undefined {
+  if (db === undefined || job.db === undefined || job.db === db) return undefined;
+  return mergeError(
+    `Using the queue ${queue} with one prefix in the Redis databases ${job.db} and ${db}`,
+    'Give each its own prefix',
+  );
+}
+
+/** Rejects if the queue's newest job was added with another Redis database. */
+export async function checkNewestJob(scope: Scope): Promise<void> {
+  for await (const job of scope.client.list({ queue: scope.queue, pageSize: 1 })) {
+    const error = foreignJobError(scope, await readShownEnvelope(scope, job));
+    if (error) throw error;
+    return;
+  }
+}
+
 function refuseMerge(what: string, remedy: string): never {
-  refuse(
+  throw mergeError(what, remedy);
+}
+
+function mergeError(what: string, remedy: string): Error {
+  return refusal(
     what,
     `all queues with one name and prefix are one queue, so a worker could get another application's jobs. ${remedy}. ` +
       'A new prefix makes a new queue, and strands the jobs that wait in the old one, so drain that first. ' +

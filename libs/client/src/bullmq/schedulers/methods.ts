@@ -50,7 +50,13 @@ export function schedulerMethods(scope: Scope, queueName: string) {
       if (utc) refuse("BullMQ 5's option utc", "use tz: 'UTC'");
       // BullMQ ignores these options in a template, which may have them from the queue's defaults.
       const { jobId: _jobId, delay: _delay, deduplication: _deduplication, ...opts }: JobsOptions = options;
-      const template = { name, data: JSON.parse(data) as unknown, opts: { ...opts, repeat }, repeatJobKey: id };
+      const template = {
+        name,
+        data: JSON.parse(data) as unknown,
+        opts: { ...opts, repeat },
+        repeatJobKey: id,
+        db: scope.db,
+      };
       const job = setLimitKey(specOf(scope.queue, template), scope.limitKey, { queueName, name, data: template.data });
       const startsByDate = repeat.startDate ? repeat.startDate <= Date.now() : !repeat.offset;
       const startsNow = repeat.every ? startsByDate : nextOptions.delay === 0;

@@ -7,10 +7,11 @@ import { decode, type Child, type Envelope } from '../jobs/envelope.js';
 import { jobJson, newJobJson } from '../jobs/json.js';
 import { NOT_STARTED } from '../jobs/log-lines.js';
 import { warnOfExpiringIds } from '../jobs/retention.js';
+import { foreignJobError } from '../redis/separation.js';
 import { readQueue, type Scope } from '../scope.js';
 import { ActiveJob, type Context } from './active-job.js';
 
-const READ_AGAIN_MS = 5_000;
+const OFFER_AGAIN_MS = 5_000;
 /** A record keeps only 16 attempts, so what is in none of these last ones is recorded again. */
 const RECENT_ATTEMPTS = 12;
 
@@ -40,6 +41,11 @@ export async function prepareJob(
   onError: OnError,
 ): Promise<ActiveJob> {
   const envelope = decode(context.payload);
+  const foreignError = foreignJobError(scope, envelope);
+  if (foreignError) {
+    onError(foreignError);
+    return giveBack(context);
+  }
   // The job doesn't depend on this check, so it neither waits for it nor fails with it.
   if (!removeOnComplete && keepsItsId(envelope)) warnOfExpiringIds(scope).catch(() => undefined);
   const record = context.attempt > 1 ? await readRecord(scope, context, context.jobId, onError) : undefined;
@@ -128,8 +134,12 @@ async function readRecord({ client }: Scope, context: Context, jobId: string, on
     return await client.get(jobId, { signal: stop.signal, loadResult: false });
   } catch (error) {
     if (hasCode(error, 'permissionDenied', 'unauthenticated')) onError(unreadableJobs());
-    // The job is not at fault, so it must not lose an attempt.
-    context.log(NOT_STARTED);
-    return context.giveBack(READ_AGAIN_MS);
+    return giveBack(context);
   }
+}
+
+/** The job is not at fault, so it must not lose an attempt. */
+function giveBack(context: Context): never {
+  context.log(NOT_STARTED);
+  return context.giveBack(OFFER_AGAIN_MS);
 }
