@@ -94,6 +94,8 @@ it('a handler whose own duplicate asks to be dropped gets that answer and a warn
     const [inBatch] = await client.submitBatch([job, { exec: { command: 'true' } }]);
     return [inBatch?.duplicate, (await client.submit(job)).duplicate];
   });
+  // A process gets each warning once, so this job must not have the id of the next test's job.
+  await client.submit({ exec: { command: 'true' } });
   expect(await client.run(job)).toEqual([true, true]);
   expect(String(warnings)).toContain('no job was added');
 });
