@@ -6,6 +6,7 @@ import asyncio
 import inspect
 import threading
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from synod._journal.runtimes import BLOCKING, OnLoop, current_task, run_blocking
@@ -42,6 +43,9 @@ def run_handler(context: Context, invoke: Callable[[], Any], is_async: bool) -> 
 async def _await_handler(context: Context, invoke: Callable[[], Awaitable[Any]]) -> Any:
     try:
         value = await invoke()
+        # A task that the handler has just created comes to its first durable call, so that the journal knows of it.
+        with suppress(asyncio.CancelledError):
+            await asyncio.sleep(0)
     except BaseException as error:
         if not isinstance(error, GeneratorExit) and (journal := _mark_ended(context)):
             await journal.end(OnLoop(asyncio.get_running_loop()), error)

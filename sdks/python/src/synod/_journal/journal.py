@@ -33,6 +33,7 @@ from synod._journal.entries import (
     Write,
     with_winning_calls,
 )
+from synod._journal.forgotten_tasks import ForgottenTasks
 from synod._journal.held_log import HeldLog
 from synod._journal.open_wait import OpenWait
 from synod._journal.patches import Patches
@@ -133,6 +134,7 @@ class Journal:
         self.last_result_name = ""
         """The step or wait whose result the handler got last."""
         self._unawaited = PendingCalls()
+        self._forgotten = ForgottenTasks()
         self.blocked_task: asyncio.Task[Any] | None = None
         """The task of a test that runs a `def` handler in its own thread."""
         self._has_ended = context._has_handler_ended
@@ -168,7 +170,7 @@ class Journal:
         task = current_task()
         if task is None or task is self.blocked_task:
             return self._unwrap(run_blocking(operation(self, BLOCKING)))
-        call = PendingCall(partial(self._perform_async, operation), partial(self._fail_unawaited, name))
+        call = PendingCall(partial(self._perform_async, name, operation), partial(self._fail_unawaited, name))
         self._unawaited.add(name, call, is_wait=is_wait)
         return call
 
@@ -569,7 +571,8 @@ class Journal:
         if error is None or self.clean_up.is_finished_by(error):
             self._snooze_if_off_patched_path()
         with self._lock:
-            has_succeeded = error is None and self._exit() is None
+            has_returned_normally = error is None and self._exit() is None
+            has_succeeded = has_returned_normally and self._forgotten.first_error() is None
             caught = list(self._held_errors) if has_succeeded else []
             if has_succeeded:
                 self._record_going_on()
@@ -577,6 +580,10 @@ class Journal:
             self._has_ended = True
         try:
             await self.steps.settle(runtime)
+            if has_succeeded and self._forgotten.has_running():
+                # A task gets its step's outcome, and then ends or comes to its next call.
+                await self.finish_replays(runtime)
+                await runtime.let_other_tasks_run()
             if isinstance(error, SoftTimeout):
                 await self._fail_soft_timeout_try(runtime)
         finally:
@@ -591,6 +598,8 @@ class Journal:
                     self.store.write(held._replace(is_caught=held in caught))
         if has_succeeded and (name := self._unawaited.first()) is not None:
             self._fail_unawaited(name)
+        if has_succeeded and (name := self._forgotten.first_cut_off()) is not None:
+            self.fail(f"the handler returned before {name!r} was done: await each task, or cancel it")
         if has_returned and (name := self.started_calls.first_unnamed()) is not None:
             self.fail(
                 f"the call {name!r} was started, but the handler has returned without waiting for it: "
@@ -612,6 +621,8 @@ class Journal:
             raise Restarted(self.restart_payload.decode())
         if self.clean_up.has_cut_off_handler and error is None:
             raise Cancelled("cancelled")
+        if has_returned_normally and (unread := self._forgotten.first_error()) is not None:
+            raise unread
         if has_succeeded and self.clean_up.has_begun:
             # A cancelled job has no result, so what the handler has returned needn't fit its annotation.
             raise self.clean_up.begin()
@@ -647,10 +658,11 @@ class Journal:
         names, self._thrown_failures = self._thrown_failures, []
         self._error_writes += [self.write(CaughtWrite(name)) for name in names]
 
-    async def _perform_async(self, operation: Operation) -> Any:
+    async def _perform_async(self, name: str, operation: Operation) -> Any:
         runtime = OnLoop(asyncio.get_running_loop())
         try:
-            outcome = await operation(self, runtime)
+            with self._forgotten.during_call(name):
+                outcome = await operation(self, runtime)
         except (Snoozed, Retry, DurableStepError):
             # A task group would cancel the running steps as soon as it got this exception.
             if self.steps.enclosing() is None:
@@ -660,6 +672,8 @@ class Journal:
             if self.clean_up.follows(self.context):
                 self.clean_up.has_cut_off_handler = True
             raise
+        if not self._has_ended:
+            self._forgotten.note_outcome()
         return self._unwrap(outcome)
 
     def _unwrap(self, outcome: Any) -> Any:
