@@ -226,6 +226,34 @@ def test_older_code_starts_no_step_while_no_entry_has_followed_a_true_answer() -
     assert store.writes == []
 
 
+def test_a_wait_beside_a_patch_counts_as_raced_so_that_it_does_not_show_the_path_of_the_patch() -> None:
+    class SlowStore(RecordingStore):
+        """Answers a patch only after the next write, as a cluster may."""
+
+        def write(self, write: Write) -> Future[Answer]:
+            answer = super().write(write)
+            if isinstance(write, PatchWrite):
+                return patch_answer
+            if not patch_answer.done():
+                patch_answer.set_result(Answer("accepted"))
+            return answer
+
+    async def charge(context: Any) -> None:
+        await context.patched("v2")
+        await context.step("charge-v2", nothing)
+
+    async def handler(context: Any) -> None:
+        await asyncio.gather(charge(context), context.sleep("nap", HOUR))
+
+    patch_answer: Future[Answer] = Future()
+    store = SlowStore(version=4)
+    with pytest.raises(synod.Suspended):
+        store.run(handler)
+    first_sleep = next(it for it in store.writes if isinstance(it, SleepWrite))
+    assert first_sleep.open_wait == "nap"
+    assert "StepWrite charge-v2" in store.log
+
+
 PATCHED_PATH = [STEP._replace(name="charge-v2"), Entry("nap", "sleep", "succeeded")]
 
 

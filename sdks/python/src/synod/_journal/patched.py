@@ -2,6 +2,7 @@
 
 from synod._journal import limits
 from synod._journal.journal import Journal
+from synod._journal.running_steps import RunningStep
 from synod._journal.runtimes import Runtime
 
 
@@ -15,5 +16,11 @@ async def patched(name: str, journal: Journal, runtime: Runtime) -> bool:
         return journal.store.patches[name]
     is_patched, write = journal.decide_patch(name)
     if write is not None:
-        await journal.accepted(write, runtime)
+        # A wait in another task must count as raced, or its entry would let older code go on from this patch.
+        running = RunningStep(name, runtime.loop, is_start=True)
+        journal.steps.add(running)
+        try:
+            await journal.accepted(write, runtime)
+        finally:
+            journal.steps.end(running)
     return is_patched

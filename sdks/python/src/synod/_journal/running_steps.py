@@ -24,7 +24,7 @@ class RunningStep:
     loop: asyncio.AbstractEventLoop | None
     started_at: float = field(default_factory=time.monotonic)
     is_start: bool = False
-    """A `start` counts as a running step while it is written, so that no wait suspends the job before it."""
+    """A `start` or a patch counts as a running step while it is written, so that no wait suspends the job before it."""
     has_nested_call: bool = False
     has_run: bool = False
     is_in_function: bool = False

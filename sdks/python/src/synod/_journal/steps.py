@@ -37,7 +37,7 @@ from synod.durable.errors import StepFailed
 _CANCELLATION_MARGIN_SECONDS = 5
 
 step_checks: list[Callable[[str], str | None]] = []
-"""Each of these is called with a step's name before the step runs, and may return a problem that fails the job."""
+"""Each gets a step's name before the step runs and before its result is stored, and may return a fatal problem."""
 
 
 async def step(
@@ -82,10 +82,14 @@ async def _step(
         running.next_try_at = journal.opened_at + entry.due_in_ms / 1000
         # A step that has lost its options during a back-off gets one more try.
         policy = policy or StepPolicy()
+    _run_checks(name, journal)
+    return await _run_step(running, function, policy, journal, runtime)
+
+
+def _run_checks(name: str, journal: Journal) -> None:
     for check in step_checks:
         if problem := check(name):
             raise journal.fail(problem)
-    return await _run_step(running, function, policy, journal, runtime)
 
 
 async def _run_step(
@@ -166,6 +170,7 @@ async def _next_try(
         return _failed_try(running, error, policy, journal)
     if running.has_nested_call:
         journal.raise_if_left()
+    _run_checks(running.name, journal)
     data = _encode_result(running.name, value, function, journal)
     return StepWrite(running.name, running.duration_ms, data.decode(), tries=tries)
 

@@ -15,6 +15,7 @@ from django.utils import timezone, translation
 
 import synod
 from synod import hooks
+from synod._journal.steps import step_checks
 from synod.django import _transactions
 from synod.hooks.registry import Hook, around_returned_awaitables
 
@@ -29,6 +30,7 @@ def install() -> None:
     hooks.add_outermost(hooks.Dual(_around_attempt, _around_async_attempt))
     around_returned_awaitables.append(Hook(_around_async_attempt, is_async=True))
     _transactions.guard_all_steps()
+    step_checks.append(_problem_of_uncommitted_step)
 
 
 def _around_attempt(context: synod.Context, next: Callable[[], Any]) -> Any:
@@ -88,12 +90,28 @@ def _begin_attempt() -> None:
 
 def _refuse_uncommitted_writes() -> None:
     """Call it when the handler has returned. Its job must not succeed if the attempt's end rolls its writes back."""
+    if (alias := _database_with_uncommitted_writes()) is not None:
+        raise TransactionManagementError(
+            f"the job returned without committing its transaction on database {alias!r}, so its writes "
+            "are rolled back: use `with transaction.atomic()`, or call transaction.commit()"
+        )
+
+
+def _problem_of_uncommitted_step(name: str) -> str | None:
+    """Outside autocommit mode, a wait or an error would roll back the writes of a step that is recorded as done."""
+    if (alias := _database_with_uncommitted_writes()) is None:
+        return None
+    return (
+        f"the step {name!r} can't be recorded while database {alias!r} has uncommitted writes: "
+        "call transaction.commit() before the step, and at the end of its function"
+    )
+
+
+def _database_with_uncommitted_writes() -> str | None:
     for connection in connections.all(initialized_only=True):
         if _has_open_transaction(connection) and not _has_only_read(connection):
-            raise TransactionManagementError(
-                f"the job returned without committing its transaction on database {connection.alias!r}, so its writes "
-                "are rolled back: use `with transaction.atomic()`, or call transaction.commit()"
-            )
+            return connection.alias
+    return None
 
 
 def _has_only_read(connection: Any) -> bool:

@@ -53,6 +53,12 @@ class Worker(TestCase):
         run(writing.write_in_step.job("accepted step", is_step_inside=False))
         self.assertEqual([run(writing.count.job(text)) for text in ("refused step", "accepted step")], [0, 1])
 
+    def test_a_step_that_leaves_its_writes_uncommitted_is_not_recorded(self) -> None:
+        with self.assertRaisesRegex(synod.JobFailedError, "the step 'write' can't be recorded"):
+            run(writing.write_by_hand_in_step.job("uncommitted step", commits=False))
+        run(writing.write_by_hand_in_step.job("committed step", commits=True))
+        self.assertEqual([run(writing.count.job(text)) for text in ("uncommitted step", "committed step")], [0, 1])
+
     def test_a_job_gets_nothing_that_the_one_before_has_left(self) -> None:
         self.assert_fails_uncommitted(writing.leave_state_behind.job())
         self.assertEqual(run(writing.describe_state.job()), ["en-us", "UTC", False, 0])

@@ -56,6 +56,11 @@ def leave_state_behind() -> None:
 
 
 @synod.task
+def write_by_hand_in_step(text: str, commits: bool) -> None:
+    synod.current_context().step("write", lambda: write_by_hand(text, commits))
+
+
+@synod.task
 def write_by_hand(text: str, commits: bool) -> None:
     transaction.set_autocommit(False)
     Note.objects.create(text=text)
