@@ -22,6 +22,7 @@ import { stepPolicyOf } from './step-policy.js';
 import { StepRunner } from './step-runner.js';
 import type { StepFunction } from './step-timeout.js';
 import { encodeRestartPayload } from './step-values.js';
+import { UnusedMessages } from './unused-messages.js';
 import { WaitRunner } from './wait-runner.js';
 import { checkedDurationMs, messageOf, receiveOf, signalOutcome, signalWaitOf } from './waits.js';
 
@@ -46,6 +47,7 @@ export class DurableRun implements DurableProgress {
   private readonly selects: Selects;
   private readonly openCalls: OpenCalls;
   private readonly patches: Patches;
+  private readonly unusedMessages = new UnusedMessages();
   private hasWarnedOfUnused = false;
 
   constructor(private readonly host: DurableHost) {
@@ -113,8 +115,11 @@ export class DurableRun implements DurableProgress {
     return this.perform('receive', name, async (stored) => {
       this.state.requireVersion(2, 'receive');
       const receive = this.state.checked(() => receiveOf(name, options));
-      const { messages } = await this.waits.perform({ name, stored, start: () => this.state.send({ name, receive }) });
-      return messages.map(messageOf);
+      const { outcomeCount } = this.unusedMessages;
+      const entry = await this.waits.perform({ name, stored, start: () => this.state.send({ name, receive }) });
+      const messages = entry.messages.map(messageOf);
+      const isBeaten = messages.length > 0 && this.unusedMessages.outcomeCount > outcomeCount;
+      return isBeaten ? this.unusedMessages.watch(name, messages) : messages;
     });
   }
 
@@ -173,6 +178,7 @@ export class DurableRun implements DurableProgress {
     const { state, host } = this;
     try {
       this.checkCall('restart', 'restart');
+      this.unusedMessages.handlerWentOn();
       state.requireVersion(2, 'restart');
       if (host.cleansUp) throw this.cancellation.hitRestart();
       const payload = given === undefined ? host.payload : state.checked(() => encodeRestartPayload(given, host));
@@ -194,6 +200,7 @@ export class DurableRun implements DurableProgress {
 
   /** Await this when the handler has returned or thrown. It waits for the running steps, which can change the outcome. */
   settle(thrown?: { readonly error: unknown }): Promise<void> {
+    this.unusedMessages.handlerWentOn();
     // Throwing the cancellation again finishes a clean-up, as a return does.
     const hasReturned = thrown === undefined || (this.cancellation.wasThrown && thrown.error instanceof JobCancelled);
     if (hasReturned && !this.host.isStopping()) {
@@ -219,6 +226,8 @@ export class DurableRun implements DurableProgress {
     const hasReturned = isSuccess && !hasThrown;
     if (hasReturned) this.warnOfUnusedEntries();
     this.gate.flush(hasReturned);
+    if (!(isSuccess || end.restart) || this.host.journalVersion < 4) return;
+    for (const name of this.unusedMessages.receiveNames) this.host.write({ name, withdrawn: true }, () => undefined);
   }
 
   private entryName(method: Method, given: string): string {
@@ -232,7 +241,10 @@ export class DurableRun implements DurableProgress {
 
   /** Runs a durable call. The promise never settles if the handler must not go on. */
   private perform<Value>(method: Method, name: string, work: Work<Value>, isCancellable = true): Promise<Value> {
+    this.unusedMessages.handlerWentOn();
     const outcome = this.checkAndRun(method, name, work, isCancellable);
+    const noteEnd = () => this.unusedMessages.callEnded(name);
+    outcome.then(noteEnd, noteEnd);
     this.openCalls.watch(name, outcome);
     const promise = durablePromiseOf(() => outcome);
     if (method !== 'step' && method !== 'start') this.state.waits.push({ name, promise });

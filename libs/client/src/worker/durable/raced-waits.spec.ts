@@ -123,6 +123,51 @@ it('a message that the handler has not got when it returns goes back to the mail
   warnings.splice(0);
 });
 
+describe.each([false, true])(
+  'with interruptSteps %s, a message that arrives during the second step',
+  (interruptSteps) => {
+    type Program = (
+      first: () => Promise<unknown>,
+      second: () => Promise<unknown>,
+      context: Context,
+    ) => Promise<unknown>;
+
+    async function unreadAfter(program: Program): Promise<number> {
+      const client = clientOf((context) => {
+        const { step, jobId } = context;
+        const second = () => step('ship', () => send(client, jobId));
+        return program(() => step('pack', turns), second, context);
+      }, interruptSteps);
+      const { state, journal } = await finish(client);
+      expect(state).toBe('succeeded');
+      warnings.splice(0);
+      return journal?.unreadCount ?? 0;
+    }
+
+    it('stays in the mailbox if the first step has won the race against its receive', async () => {
+      const unread = await unreadAfter(async (first, second, { receive }) => {
+        await Promise.race([first(), named('stop', receive('stop'))]);
+        await second();
+      });
+      expect(unread).toBe(1);
+    });
+
+    it('counts as read if it wins against the chain of both steps', async () => {
+      const unread = await unreadAfter((first, second, { receive }) =>
+        Promise.race([first().then(second), named('stop', receive('stop'))]),
+      );
+      expect(unread).toBe(0);
+    });
+
+    it('counts as read if the handler awaits it together with the chain, and returns it', async () => {
+      const unread = await unreadAfter((first, second, { receive }) =>
+        Promise.all([first().then(second), receive('stop')]),
+      );
+      expect(unread).toBe(0);
+    });
+  },
+);
+
 it('a signal that comes before the race wins against a step that takes no time, without a warning', async () => {
   const client = clientOf(async ({ step, waitForSignal, jobId }) => {
     await step('signal', () => signal(client, jobId));
