@@ -183,6 +183,7 @@ def test_a_sender_refuses_an_unknown_transport_option(name: str) -> None:
         {"broker_vhost": "0"},
         {"broker_transport_options": {"global_keyprefix": ""}},
         {"broker_transport_options": {"visibility_timeout": 60, "confirm_publish": True, "max_retries": 1}},
+        {"broker_transport_options": {"region": "eu-west-2", "is_secure": True, "sts_role_arn": "arn:aws:iam::1"}},
         {"task_queues": [Queue("mail", max_priority=10, queue_arguments={"x-queue-type": "quorum"})]},
     ],
     ids=str,
