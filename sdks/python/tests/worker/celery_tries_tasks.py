@@ -73,6 +73,19 @@ class InterruptedRequest(Request):
 app.task(name="interrupted", bind=True, Request=InterruptedRequest)(_work)
 
 
+@app.task(name="lingering", bind=True)
+def lingering(self: Any, countdown: float, crashes: bool = False) -> None:
+    """Its first try never ends after it has asked for a retry."""
+    if self.request.retries:
+        note(self.request.id, "retried")
+        return
+    self.retry(countdown=countdown, throw=False)
+    note(self.request.id, "asked")
+    if crashes:
+        os._exit(1)
+    wait_at("release")
+
+
 @app.task(name="set_limit")
 def set_limit() -> None:
     app.tasks["early"].rate_limit = "1/h"

@@ -25,8 +25,9 @@ import pytest
 
 import synod
 from synod.celery._control import run_command
+from synod.celery._inspection import revoked_ids
 from synod.celery._messages import TaskMessage
-from synod.celery._revocations import purge
+from synod.celery._revocations import REVOCATIONS_QUEUE, purge
 from synod.celery._transport import publisher
 from synod.errors import FieldViolation
 from synod.models import Attempt, Job, Worker
@@ -256,6 +257,36 @@ def test_a_task_runs_later_if_its_worker_is_killed_in_a_receiver_of_task_receive
     project.start_worker(RECEIVER_GATE=".")
     project.finished_jobs()
     assert project.notes()[task_id] == ["received", "received", "ran"]
+
+
+@pytest.mark.parametrize("victim", ["worker", "process"])
+def test_a_retry_survives_a_kill_that_follows_it_and_waits_for_its_countdown(project: Project, victim: str) -> None:
+    # A worker that comes back under its id shows at once that its attempts are lost.
+    arguments = ["--celery=celery_tries_tasks:app", f"--queues={project.queue}", f"--id={project.queue}"]
+    task_id = project.send("lingering", countdown=3600, crashes=victim == "process")
+    worker = project.spawn(*arguments)
+    project.await_notes(1)
+    if victim == "worker":
+        worker.kill()
+        exit_status(worker)
+        project.spawn(*arguments)
+    until(lambda: [job for job in project.client.list(unique_key=task_id, states=["waiting"]) if len(job.attempts) > 1])
+    (job,) = project.client.list(unique_key=task_id)
+    assert job.waits_until
+    assert job.waits_until - job.submitted_at > timedelta(minutes=59)
+    assert project.notes()[task_id] == ["asked"]
+
+    project.client.retry(job.job_id)
+    project.finished_jobs()
+    assert project.notes()[task_id] == ["asked", "retried"]
+
+
+def test_the_list_of_revoked_ids_leaves_out_a_report_that_waits(project: Project) -> None:
+    task_id = uuid.uuid4().hex
+    app.control.revoke(task_id)
+    report: Any = {"handler": "celery.report_cancellation"}
+    project.client.submit({"handler": report, "queue": REVOCATIONS_QUEUE, "delay": timedelta(hours=1)})
+    assert revoked_ids()[-1] == task_id
 
 
 def test_a_task_has_no_open_start_while_it_waits_for_a_rate_limit_that_was_set_late(project: Project) -> None:

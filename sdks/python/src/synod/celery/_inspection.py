@@ -60,7 +60,9 @@ def find_tasks(worker: Worker, nodes: dict[str, Worker], task_ids: Iterable[str]
 
 def revoked_ids() -> list[str]:
     jobs = synod.default_client().list(queue=REVOCATIONS_QUEUE, states=["waiting"])
-    return [job.spec["unique_key"] for job in reversed(_newest(jobs, "revoked ids"))]
+    # The reports of cancellations wait in this queue too, and have no key.
+    task_ids = (job.spec["unique_key"] for job in jobs if "unique_key" in job.spec)
+    return _newest(task_ids, "revoked ids")[::-1]
 
 
 def _waiting_jobs(queue: str) -> list[Job]:

@@ -9,6 +9,7 @@ A lost worker fails a task that has a recorded start, even if it has not begun. 
 that record. If nothing has to, the supervisor writes it while this process decodes the task. ADR 0094 has the reasons.
 """
 
+import time
 import uuid
 from collections.abc import Callable
 from dataclasses import replace
@@ -21,6 +22,7 @@ from celery.exceptions import Retry, TaskRevokedError
 from kombu.utils import json
 
 import synod
+from synod._journal.entries import StepWrite
 from synod.celery._delivery import Delivery
 from synod.celery._event_record import EventRecord
 from synod.celery._limit_keys import sending_for
@@ -73,9 +75,9 @@ class Tries:
         self._context = context
         store = context._open_journal().store
         assert isinstance(store, ClusterStore), "only a worker runs Celery's tasks"
+        self._store = store
         self._recorded = {entry.name for entry in store.entries}
         self._may_have_run = context.attempt > 1 and not store.was_only_deferred
-        self._start_answer = store.start_answer
         self._is_cleared = store.key_is_free
         """Whether the cluster has just shown that the attempt is current, and that the task is not revoked."""
         self._events = EventRecord()
@@ -85,6 +87,8 @@ class Tries:
         self._delivery: Delivery | None = None
         self._next_message: TaskMessage | None = None
         self._error: BaseException | None = None
+        self._began_at: float | None = None
+        """When this attempt began to run the task, by `time.monotonic`."""
 
     def run(self) -> None:
         publisher.set(self._publish)
@@ -147,12 +151,12 @@ class Tries:
 
     def _await_supervisors_start(self) -> bool:
         """Returns whether the supervisor has recorded this try's start."""
-        if self._start_answer is None or self._number > 1:
+        if self._store.start_answer is None or self._number > 1:
             return False
         delivery = self._decode()
         if not self._message.has_expired:
             delivery.receive()
-        return self._start_answer.result()
+        return self._store.start_answer.result()
 
     def _begin(self, name: str) -> bool:
         """Returns False if the journal shows that the try has started in an earlier attempt."""
@@ -161,6 +165,8 @@ class Tries:
             # A first try with acks_late gets its start only now, so that the journal is the same for every task.
             context.step(start, lambda: context.attempt)
             return False
+        if self._number > 1 and start not in self._recorded:
+            self._await_countdown()
         if self._number == 1 and self._task.acks_late and start not in self._recorded:
             if self._may_have_run:
                 self._message = replace(self._message, is_redelivered=True)
@@ -168,6 +174,15 @@ class Tries:
                 self._start()
                 return True
         return context.step(start, self._start) == context.attempt
+
+    def _await_countdown(self) -> None:
+        """An attempt that was lost after it recorded a retry has not told the cluster of the retry's countdown."""
+        delay = _delay_of(self._message)
+        if delay > timedelta(0):
+            attempts = synod.default_client().get(self._context.job_id).attempts
+            # After any other end, somebody has asked for the job to run early.
+            if any(it.attempt == self._context.attempt - 1 and it.state == "lost" for it in attempts):
+                self._context.snooze(delay)
 
     def _start(self) -> int:
         try:
@@ -210,6 +225,7 @@ class Tries:
 
     def _run_task(self, delivery: Delivery) -> BaseException | None:
         if not self._is_revoked:
+            self._began_at = time.monotonic()
             return delivery.run()
         delivery.report_revocation()
         return TaskRevokedError("revoked")
@@ -241,8 +257,18 @@ class Tries:
             message.submit()
         elif self._can_be_next_try(message):
             self._next_message = message
+            self._record_end_of_try(message)
         else:
             self._context.log(f"The task continues as job {message.submit_after(self._context.job_id)}.")
+
+    def _record_end_of_try(self, next_message: TaskMessage) -> None:
+        """A retry is durable when `retry` returns, as on a broker. The step's own write then only repeats this one."""
+        if self._began_at is not None:
+            name, duration_ms = f"try {self._number}", round((time.monotonic() - self._began_at) * 1000)
+            value = json.dumps(self._changes_to(next_message))
+            self._store.write(StepWrite(name, duration_ms, value, tries=1)).result()
+            # A crash no longer fails this try.
+            self._store.announce_try(name, None)
 
     def _can_be_next_try(self, message: TaskMessage) -> bool:
         current, context = self._message, self._context
