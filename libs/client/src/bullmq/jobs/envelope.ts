@@ -1,7 +1,6 @@
 import type { JobJson, JobSchedulerJobOptions } from 'bullmq';
 import type { JobSpec, SynodClient, ValueOwner } from '../../index.js';
 import { collect } from '../lists.js';
-import type { Scope } from '../scope.js';
 
 /** The payload of a BullMQ job, which is stored as JSON. Later versions must be able to read it. */
 export interface Envelope {
@@ -44,7 +43,7 @@ export function textOf(bytes: Uint8Array | undefined): string {
   return decoder.decode(bytes);
 }
 
-export function envelopeOf({ db }: Scope, job: JobJson, children?: readonly Child[]): Envelope {
+export function envelopeOf({ db }: Pick<Envelope, 'db'>, job: JobJson, children?: readonly Child[]): Envelope {
   const { name, data, opts, timestamp } = job;
   return { name, data: JSON.parse(data ?? '{}'), opts, timestamp, children, db };
 }
