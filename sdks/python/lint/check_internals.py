@@ -17,8 +17,6 @@ _DOCUMENTED_NAMES = frozenset({"_asdict", "_exit", "_field_defaults", "_fields",
 #: The first is a type that exists only in stubs, and the second is how Django marks the transaction of a test. A forked
 #: child needs the others to let go of what it has inherited.
 _ACCEPTED_NAMES = frozenset({"_Decompress", "_children", "_from_testcase", "_registry", "_run_after_forkers"})
-#: Only these show whether anything waits for a task or has read its error, and a job's outcome depends on that.
-_TASK_NAMES = frozenset({"_callbacks", "_exception", "_log_traceback"})
 #: The Celery integration needs these to log, and to number its processes, as Celery's worker does.
 _CELERY_NAMES = frozenset({"_custom_logging", "_fmt", "_identity"})
 #: Assigning to the first two is Python's way to redirect output. Django's eager mode wraps the third, because nothing
@@ -31,8 +29,7 @@ _ATTRIBUTE_FUNCTIONS = frozenset({"getattr", "hasattr", "setattr", "delattr"})
 
 def problems_in(package: Path) -> list[str]:
     trees = {path: ast.parse(path.read_text()) for path in sorted(package.rglob("*.py"))}
-    accepted_names = _DOCUMENTED_NAMES | _ACCEPTED_NAMES | _TASK_NAMES | _CELERY_NAMES
-    known_names = accepted_names.union(*map(_defined_names, trees.values()))
+    known_names = _DOCUMENTED_NAMES.union(_ACCEPTED_NAMES, _CELERY_NAMES, *map(_defined_names, trees.values()))
     return [
         f"{path}:{line}: {problem}, which only worker/safeguards may do"
         for path, tree in trees.items()

@@ -5,10 +5,18 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, Protocol
 
 from synod._journal.runtimes import current_task
 from synod.durable.errors import HandlerEnded
+
+
+class TaskInspector(Protocol):
+    def is_watched(self, task: asyncio.Task[Any]) -> bool:
+        """Whether `wait`, `gather` or the like waits for the task. A callback of the application doesn't count."""
+
+    def unread_error(self, task: asyncio.Task[Any]) -> BaseException | None:
+        """Returns the error that has ended the task, unless somebody has looked at it."""
 
 
 class ForgottenTasks:
@@ -16,6 +24,9 @@ class ForgottenTasks:
 
     The loser of a race is not among them, because `asyncio.wait` was waiting for it when the winner ended.
     """
+
+    inspector: TaskInspector | None = None
+    """A safeguard sets this. Without it, no task counts as forgotten."""
 
     def __init__(self) -> None:
         self._last_calls: dict[asyncio.Task[Any], str] = {}
@@ -30,17 +41,20 @@ class ForgottenTasks:
     @contextmanager
     def during_call(self, name: str) -> Iterator[None]:
         """Surrounds a durable call of the current task."""
+        if (inspector := self.inspector) is None:
+            yield
+            return
         task = current_task()
         if task is not None and task not in self._watched:
             self._last_calls[task] = name
-            if _is_watched(task):
+            if inspector.is_watched(task):
                 self._drop(task)
         self._open_calls += 1
         try:
             yield
         finally:
             self._open_calls -= 1
-            for other in filter(_is_watched, self._last_calls.copy()):
+            for other in filter(inspector.is_watched, self._last_calls.copy()):
                 self._drop(other)
 
     def note_outcome(self) -> None:
@@ -56,18 +70,11 @@ class ForgottenTasks:
         names = (name for name, error in self._unread_errors() if isinstance(error, HandlerEnded))
         return None if self._may_have_loser else next(names, None)
 
-    def _unread_errors(self) -> Iterator[tuple[str, BaseException | None]]:
-        # These private attributes are behind asyncio's "exception was never retrieved". Reading them keeps that mark.
+    def _unread_errors(self) -> Iterator[tuple[str, BaseException]]:
         for task, name in self._last_calls.copy().items():
-            if task._log_traceback:
-                yield name, task._exception
+            if self.inspector and (error := self.inspector.unread_error(task)) is not None:
+                yield name, error
 
     def _drop(self, task: asyncio.Task[Any]) -> None:
         self._last_calls.pop(task, None)
         self._watched.add(task)
-
-
-def _is_watched(task: asyncio.Task[Any]) -> bool:
-    """Whether `wait`, `gather` or the like waits for the task. A callback of the application doesn't count."""
-    modules = (getattr(callback, "__module__", None) or "" for callback, _ in task._callbacks or ())
-    return any(module.startswith("asyncio.") for module in modules)

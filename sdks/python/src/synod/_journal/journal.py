@@ -134,7 +134,7 @@ class Journal:
         self.last_result_name = ""
         """The step or wait whose result the handler got last."""
         self._unawaited = PendingCalls()
-        self._forgotten = ForgottenTasks()
+        self.forgotten = ForgottenTasks()
         self.blocked_task: asyncio.Task[Any] | None = None
         """The task of a test that runs a `def` handler in its own thread."""
         self._has_ended = context._has_handler_ended
@@ -572,7 +572,7 @@ class Journal:
             self._snooze_if_off_patched_path()
         with self._lock:
             has_returned_normally = error is None and self._exit() is None
-            has_succeeded = has_returned_normally and self._forgotten.first_error() is None
+            has_succeeded = has_returned_normally and self.forgotten.first_error() is None
             caught = list(self._held_errors) if has_succeeded else []
             if has_succeeded:
                 self._record_going_on()
@@ -580,7 +580,7 @@ class Journal:
             self._has_ended = True
         try:
             await self.steps.settle(runtime)
-            if has_succeeded and self._forgotten.has_running():
+            if has_succeeded and self.forgotten.has_running():
                 # A task gets its step's outcome, and then ends or comes to its next call.
                 await self.finish_replays(runtime)
                 await runtime.let_other_tasks_run()
@@ -598,7 +598,7 @@ class Journal:
                     self.store.write(held._replace(is_caught=held in caught))
         if has_succeeded and (name := self._unawaited.first()) is not None:
             self._fail_unawaited(name)
-        if has_succeeded and (name := self._forgotten.first_cut_off()) is not None:
+        if has_succeeded and (name := self.forgotten.first_cut_off()) is not None:
             self.fail(f"the handler returned before {name!r} was done: await each task, or cancel it")
         if has_returned and (name := self.started_calls.first_unnamed()) is not None:
             self.fail(
@@ -621,7 +621,7 @@ class Journal:
             raise Restarted(self.restart_payload.decode())
         if self.clean_up.has_cut_off_handler and error is None:
             raise Cancelled("cancelled")
-        if has_returned_normally and (unread := self._forgotten.first_error()) is not None:
+        if has_returned_normally and (unread := self.forgotten.first_error()) is not None:
             raise unread
         if has_succeeded and self.clean_up.has_begun:
             # A cancelled job has no result, so what the handler has returned needn't fit its annotation.
@@ -661,7 +661,7 @@ class Journal:
     async def _perform_async(self, name: str, operation: Operation) -> Any:
         runtime = OnLoop(asyncio.get_running_loop())
         try:
-            with self._forgotten.during_call(name):
+            with self.forgotten.during_call(name):
                 outcome = await operation(self, runtime)
         except (Snoozed, Retry, DurableStepError):
             # A task group would cancel the running steps as soon as it got this exception.
@@ -673,7 +673,7 @@ class Journal:
                 self.clean_up.has_cut_off_handler = True
             raise
         if not self._has_ended:
-            self._forgotten.note_outcome()
+            self.forgotten.note_outcome()
         return self._unwrap(outcome)
 
     def _unwrap(self, outcome: Any) -> Any:

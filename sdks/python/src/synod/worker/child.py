@@ -23,6 +23,7 @@ from synod.worker.safeguards.leftovers.in_child import Leftovers
 from synod.worker.safeguards.log_records.in_child import LogRecords
 from synod.worker.safeguards.process_state.in_child import ProcessState
 from synod.worker.safeguards.timeout_errors.in_child import IgnoredSoftTimeouts, TimeoutErrors
+from synod.worker.safeguards.unawaited_steps.in_child import UnawaitedSteps
 
 
 def create_safeguards(process: Process, disabled: Collection[str]) -> list[ChildSafeguard]:
@@ -37,7 +38,7 @@ def create_safeguards(process: Process, disabled: Collection[str]) -> list[Child
     # `ProcessState` comes after `InterruptedPrograms`, which looks for the signal handlers that an attempt has set.
     others = (LogRecords, ProcessState, WaitReports, TimeoutErrors)
     safeguards += [kind(process) for kind in others if kind.name not in disabled]
-    safeguards += [kind() for kind in (ErrorClasses, HeldUpWaits) if kind.name not in disabled]
+    safeguards += [kind() for kind in (ErrorClasses, HeldUpWaits, UnawaitedSteps) if kind.name not in disabled]
     if TimeoutErrors.name in disabled:
         safeguards.append(IgnoredSoftTimeouts(process))
     return safeguards
