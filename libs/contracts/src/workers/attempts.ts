@@ -281,9 +281,7 @@ export function assignmentToWire(
   if (journals !== undefined && journals.version >= 3 && assigned.journal !== undefined) {
     wire.patches = patchesToWire(assigned.journal);
     wire.pendingPatches = assigned.journal.patches?.filter(({ isPending }) => isPending).map(({ name }) => name);
-    // The last of several tries holds no value back, because it may be killed before it gets as far as an earlier try.
-    const isLastRetry = failedAttempts > 0 && wire.triesLeft === 1;
-    if (!isLastRetry) wire.publishedPosition = assigned.journal.published?.position;
+    wire.publishedPosition = assigned.journal.published?.position;
   }
   if (journals !== undefined && journals.version >= 2) {
     wire.journalVersion = journals.version;
