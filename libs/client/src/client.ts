@@ -890,7 +890,7 @@ export class SynodClient {
   ): Promise<{ readonly location: string; readonly objects: number; readonly keepForMs: number }> {
     const { location, objects, keepForMs } = await this.calls.changeOnce(
       ({ values }, once) => callUnary(values, 'adoptValueStore', {}, once),
-      // The cluster keeps no answer for a repeat, so a try must not time out before the call does.
+      // The cluster can't answer a resent adoption, so the first request gets the call's whole deadline.
       { ...options, enoughMs: options.deadlineMs ?? this.calls.deadlineMs },
     );
     return { location, objects: Number(objects), keepForMs: Number(keepForMs) };

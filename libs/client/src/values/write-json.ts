@@ -12,7 +12,7 @@ import { textOf } from './text-of.js';
 export interface Loss {
   readonly path: FieldPath;
   readonly value: unknown;
-  /** What is lost, and the remedy. The text follows the field's name, and never quotes its value. */
+  /** The message after the field's name. It names the lost content and the remedy, and never quotes the value. */
   readonly text: string;
   /** If true, the content may well be complete, so the value is sent with a warning. */
   readonly isUncertain?: boolean;

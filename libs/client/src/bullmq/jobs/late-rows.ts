@@ -44,7 +44,10 @@ export function writeLateRows(
   return client.change(job.jobId, { payload, ifRevision: job.revision, ...(fencingToken && { fencingToken }) });
 }
 
-/** Returns false, and changes nothing, if the job has no finished attempt or too much output. */
+/**
+ * Appends a row to the output of the job's last finished attempt. Returns false, and changes nothing, if the job has no
+ * finished attempt or too much output.
+ */
 async function addToOutput({ client }: Scope, { jobId, revision, attempts }: Job, line: string): Promise<boolean> {
   const finished = attempts.filter(({ finishedAtMs }) => finishedAtMs !== undefined);
   const logs = await readLogs(client, { jobId, attempts: finished });

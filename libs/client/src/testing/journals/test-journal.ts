@@ -56,7 +56,7 @@ export class TestJournal {
   publishedPosition = '0';
   /** The answers that `patched` has given since the last restart. */
   readonly patches = new Map<string, boolean>();
-  /** The patches that were true, and that no entry has followed yet. */
+  /** The names for which `patched` answered true, if no journal entry has followed that answer. */
   readonly pendingPatches = new Set<string>();
   /** Whether an attempt may have run a step after the last entry. */
   mayHaveUnrecordedStep = false;

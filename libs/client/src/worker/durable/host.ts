@@ -32,7 +32,7 @@ export interface DurableHost extends StepOwner {
   readonly journalVersion: number;
   /** The stored answers of `patched`. */
   readonly patches: Readonly<Record<string, boolean>>;
-  /** The patches that were true, and that no entry has followed yet. */
+  /** The names for which `patched` answered true, if no journal entry has followed that answer. */
   readonly pendingPatches: readonly string[];
   /** Whether an earlier attempt may have run a step after the journal's last entry. */
   readonly mayHaveUnrecordedStep: boolean;

@@ -297,7 +297,7 @@ class Store(Protocol):
     patches: Mapping[str, bool]
     """The answers that `patched` has given in earlier attempts."""
     pending_patches: Collection[str]
-    """The patches that were true, and that no entry has followed yet."""
+    """The names for which `patched` answered true, if no journal entry has followed that answer."""
     may_have_unrecorded_step: bool
     """Whether an earlier attempt may have run a step after the journal's last entry."""
     published_position: int

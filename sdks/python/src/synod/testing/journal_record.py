@@ -76,7 +76,7 @@ class JournalRecord:
     patches: dict[str, bool] = field(default_factory=dict)
     """The answers that `patched` has given since the last restart."""
     pending_patches: set[str] = field(default_factory=set)
-    """The patches that were true, and that no entry has followed yet."""
+    """The names for which `patched` answered true, if no journal entry has followed that answer."""
     may_have_unrecorded_step: bool = False
     """Whether an attempt may have run a step after the last entry."""
     abandoned_job_ids: set[str] = field(default_factory=set)

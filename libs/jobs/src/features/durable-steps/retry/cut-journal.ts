@@ -73,8 +73,8 @@ export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, 
   const remaining = withoutSelectsOfRemovedCalls(kept)
     .filter((entry) => !startsOver(entry))
     .map(withNewTries);
-  // The cut may remove the entries for which `patched` was false, so the handler asks again. It may also put steps
-  // before a call that was true, and a pending patch would keep those from running.
+  // The cut may remove the entries for which `patched` was false, so the handler asks again. The handler may also have
+  // to repeat steps before it calls `patched`, and a pending patch would keep those steps from running.
   const keptPatches = end < 0 ? patches : withoutPendingPatches(journal).patches?.filter(({ isPatched }) => isPatched);
   return {
     ...withMessagesOf(empty, entries.slice(uncut.length)),
