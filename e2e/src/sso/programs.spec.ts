@@ -88,7 +88,8 @@ describe('programs that sign in, without a certificate, at a coordinator with TL
   });
 
   test('the first rule that matches gives the role, and jobs and the audit log name the person', async () => {
-    const client = clientWith(await exchange(ANN));
+    const { token } = await exchange(ANN);
+    const client = clientWith({ token });
     const principal = 'user ann@example.com (company 1001)';
     expect(await client.access.caller()).toMatchObject({ principal, token: { role: 'submitter', queues: ['red'] } });
     const { jobId } = await client.submit({ queue: 'red', exec: { command: 'true' } });
@@ -223,7 +224,8 @@ describe('programs that sign in, without a certificate, at a coordinator with TL
   test("sso revoke ends a person's sessions under every name, and lists the tokens that stay valid", async () => {
     const root = { sub: '1', email: 'root@example.com', email_verified: true };
     const unverified = await exchange({ sub: '1', preferred_username: 'root', groups: ['staff'] });
-    const { id } = await clientWith(await exchange(root)).access.createToken({ role: 'operator', name: 'deploy' });
+    const { token } = await exchange(root);
+    const { id } = await clientWith({ token }).access.createToken({ role: 'operator', name: 'deploy' });
     const { stdout } = await cli(['sso', 'revoke', 'Root@Example.com'], { SYNOD_TOKEN: cluster.token });
     expect(stdout).toMatch(new RegExp(`^2 sessions ended\\n1 token stays valid.*\\n +${id} +deploy, role operator`));
     await expect(callerOf(unverified.token)).rejects.toMatchObject(reason('TOKEN_REVOKED'));
