@@ -568,5 +568,11 @@ export const TRUNCATED_RESULTS_LEVEL = 19;
 /** The feature level from which a journal shows whether an entry has followed a true answer of `patched`. */
 export const PENDING_PATCHES_LEVEL = 19;
 
+/**
+ * The lowest feature level at which a coordinator serves, which is that of version 0.8. Below it, a coordinator only
+ * replays the log, replicates it and raises the level.
+ */
+export const MIN_SERVING_LEVEL = 18;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;
