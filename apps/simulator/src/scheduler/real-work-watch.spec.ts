@@ -1,14 +1,17 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { promisify } from 'node:util';
 import { gzip, gzipSync } from 'node:zlib';
 import { watchRealWork } from './real-work-watch.js';
 
+/** Returns the reports about `work` alone. A gRPC channel of an earlier spec in this process may connect meanwhile. */
 async function reportsOf(work: () => unknown, isTimeHeld = false): Promise<string[]> {
   const reports: string[] = [];
+  const ownReports = new AsyncLocalStorage<string[]>();
   const stop = watchRealWork(
     () => isTimeHeld,
-    ({ message }) => reports.push(message),
+    ({ message }) => ownReports.getStore()?.push(message),
   );
-  await work();
+  await ownReports.run(reports, work);
   stop();
   return reports;
 }
