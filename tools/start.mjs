@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { optionValue } from './lib/args.mjs';
+import { parseArgs } from 'node:util';
 import { appMain, ensure } from './lib/ensure.mjs';
 import { ownClusterEnv } from './lib/own-cluster.mjs';
 import { whenNpmIsKilled } from './lib/parent.mjs';
@@ -27,18 +27,28 @@ const STOP_TIMEOUT_MS = 20_000;
 const JOB_TIMEOUT_MS = 60_000;
 const GREETING = 'echo "hello from $(hostname), job $SYNOD_JOB_ID attempt $SYNOD_ATTEMPT on worker $SYNOD_WORKER_ID"';
 
-const args = process.argv.slice(2);
-const passedOn = args.filter((arg) => arg !== '--exit');
-const exitAfterJob = args.includes('--exit');
+const passedOn = process.argv.slice(2).filter((arg) => arg !== '--exit');
+// `synod dev` checks the options, so those that this script doesn't know are allowed.
+const { values } = parseArgs({
+  options: {
+    exit: { type: 'boolean' },
+    demo: { type: 'boolean' },
+    data: { type: 'string' },
+    'base-port': { type: 'string' },
+    help: { type: 'boolean', short: 'h' },
+  },
+  strict: false,
+});
+const exitAfterJob = values.exit === true;
 const print = (text) => process.stdout.write(`${text}\n`);
 
-if (args.includes('--help') || args.includes('-h')) {
+if (values.help) {
   process.stdout.write(HELP);
   process.exit(0);
 }
 
-const data = optionValue(passedOn, 'data') ?? (passedOn.includes('--demo') ? '.synod-demo' : '.synod');
-const basePort = Number(optionValue(passedOn, 'base-port') ?? 7400);
+const data = values.data ?? (values.demo ? '.synod-demo' : '.synod');
+const basePort = Number(values['base-port'] ?? 7400);
 let cluster;
 let stopRequested = false;
 
@@ -83,8 +93,8 @@ async function main() {
  */
 function startCluster() {
   const defaults = [
-    ...(optionValue(passedOn, 'data') === undefined ? ['--data', data] : []),
-    ...(optionValue(passedOn, 'base-port') === undefined ? ['--base-port', String(basePort)] : []),
+    ...(values.data === undefined ? ['--data', data] : []),
+    ...(values['base-port'] === undefined ? ['--base-port', String(basePort)] : []),
   ];
   const child = spawn(process.execPath, [appMain('cli'), 'dev', ...defaults, ...passedOn], {
     cwd: ROOT,
