@@ -35,7 +35,7 @@ const SCOPES = {
   certificates: ['base'],
   testkit: ['base'],
   // The console runs in browsers, and uses only the cluster's public API. Its build fails on an import that needs Node.
-  console: ['wire', 'job-file'],
+  console: ['wire', 'config', 'job-file'],
 };
 
 /** The layer of test helpers. Spec files may import it, in addition to the layers that their project may import. */

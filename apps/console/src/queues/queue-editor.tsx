@@ -55,8 +55,8 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
       fair: form.keyOrder === 'turns',
       maxUnfinished: Number(form.maxUnfinished),
       maxPriority: form.maxPriority === '' ? undefined : Number(form.maxPriority),
-      keepSucceededMs: parseRetention(form.keepSucceeded, 'Keep succeeded'),
-      keepFailedMs: parseRetention(form.keepFailed, 'Keep failed'),
+      keepSucceededMs: parseDuration(form.keepSucceeded, 'Keep succeeded'),
+      keepFailedMs: parseDuration(form.keepFailed, 'Keep failed'),
       // Placement options belong to one policy, so clear them when the policy changes.
       ...(placement !== before?.placement && { placement, placementOptions: undefined }),
     };
@@ -90,9 +90,4 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
       </div>
     </Dialog>
   );
-}
-
-/** An empty field sets no retention, whereas 0 is the shortest one. */
-function parseRetention(text: string, field: string): number | undefined {
-  return text.trim() === '0' ? 0 : parseDuration(text, field);
 }

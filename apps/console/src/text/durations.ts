@@ -1,8 +1,8 @@
+import { decodeDuration, formatDuration } from '@synod/config/duration';
+
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
-
-const UNITS = new Map(Object.entries({ d: DAY_MS, h: HOUR_MS, m: MINUTE_MS, s: 1_000, ms: 1 }));
 
 /** Formats a duration approximately, for example `340 ms`, `2.5 s`, `3 min` or `5 h 10 min`. */
 export function roughly(durationMs: number | string): string {
@@ -18,9 +18,7 @@ export function roughly(durationMs: number | string): string {
 
 /** Formats a duration as in job files, using the largest unit that divides it evenly, for example `90s`. */
 export function exactly(durationMs: number | string): string {
-  const ms = Number(durationMs);
-  const [unit, unitMs] = [...UNITS].find(([, size]) => ms >= size && ms % size === 0) ?? ['ms', 1];
-  return `${ms / unitMs}${unit}`;
+  return formatDuration(Number(durationMs));
 }
 
 /** Formats a duration for a form field. Zero or undefined gives an empty string. */
@@ -34,9 +32,7 @@ export function durationField(durationMs: number | string | undefined): string {
  */
 export function parseDuration(text: string, field: string): number | undefined {
   if (text.trim() === '') return undefined;
-  const part = /(\d+(?:\.\d+)?)\s*(ms|[smhd])/g;
-  if (text.replace(part, '').trim() !== '') throw new Error(`${field} needs a duration such as 30s, 15m or 1h30m.`);
-  return Math.round(
-    [...text.matchAll(part)].reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS.get(unit) ?? 0), 0),
-  );
+  const durationMs = decodeDuration(text);
+  if (typeof durationMs !== 'number') throw new Error(`${field} needs a duration such as 30s, 15m or 1h30m.`);
+  return durationMs;
 }
