@@ -231,7 +231,7 @@ function bundleTypes() {
       // Leave out ambient types. The generator doesn't need them, and walking the declarations of Node and gRPC would
       // take it a minute.
       types: [],
-      lib: ['es2023'],
+      lib: ['es2023', 'es2024.string'],
       skipLibCheck: true,
       target: 'es2023',
       module: 'nodenext',

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from '@synod/base';
 import { DiscoveryError } from '@synod/discovery';
 import type { NodeStore } from '@synod/discovery';
@@ -55,13 +56,10 @@ export class Registry {
 
   private async deregister(): Promise<void> {
     const { store, logger } = this.modules;
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<void>((resolve) => (timer = setTimeout(resolve, STOP_GRACE_MS)));
     const done = store.deregister(this.self.nodeId, this.self.incarnation).catch((error: unknown) => {
       logger.warn({ reason: reasonOf(error) }, 'not deregistered: the registration will expire');
     });
-    await Promise.race([done, late]);
-    clearTimeout(timer);
+    await Promise.race([done, pause(STOP_GRACE_MS, undefined, { ref: false })]);
   }
 }
 

@@ -1,4 +1,5 @@
 export { assert, InvariantViolation, unreachable } from './assert.js';
+export { backoffMs, fraction } from './backoff.js';
 export { BACKUP_MAGIC } from './backup-magic.js';
 export { TypedError } from './errors.js';
 export { EvictionMarks } from './eviction-marks.js';
@@ -37,7 +38,9 @@ export type {
   Timers,
 } from './ports.js';
 export { readRetryAfterMs } from './retry-after.js';
-export { isUtf16, savedSecret } from './saved-secret.js';
+export { savedSecret } from './saved-secret.js';
+export { sleep } from './sleep.js';
 export { SlidingWindow } from './sliding-window.js';
 export { splitBySize } from './split-by-size.js';
+export { encodingOf } from './text-encoding.js';
 export { VERSION } from './version.js';

@@ -9,8 +9,3 @@ export function savedSecret(text: string): string {
   const unmarked = text.replace(BYTE_ORDER_MARK, '');
   return SINGLE_LINE.exec(unmarked)?.[1] ?? unmarked;
 }
-
-/** Whether a file starts with the byte-order mark of UTF-16, which `>` in Windows PowerShell writes. */
-export function isUtf16([first, second]: Uint8Array): boolean {
-  return (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
-}

@@ -1,9 +1,12 @@
-import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
+import { encodingOf } from '@synod/base';
 import { UsageError } from './usage-error.js';
 
 /** The size limit for a job file, crontab or other text input. */
 export const MAX_TEXT_BYTES = 64 * 1024 * 1024;
+
+/** What a decoder that isn't fatal puts in the place of invalid bytes. */
+const REPLACEMENT_CHARACTER = '\uFFFD';
 
 /**
  * Decodes UTF-8, or UTF-16 with a byte-order mark. Strips the mark and normalizes line endings to \n. `name` labels the
@@ -11,42 +14,27 @@ export const MAX_TEXT_BYTES = 64 * 1024 * 1024;
  * unsafe, because a misread job file could run the wrong command.
  */
 export function decodeText(bytes: Uint8Array, name: string): string {
-  const [first, second, third] = bytes;
-  const isLittle = first === 0xff && second === 0xfe;
-  if (isLittle || (first === 0xfe && second === 0xff)) return withLines(decodeUtf16(bytes, isLittle, name), name);
-  const text = first === 0xef && second === 0xbb && third === 0xbf ? bytes.subarray(3) : bytes;
-  if (!isUtf8(text)) throw notText(name, lineOfFault(text), 'is not UTF-8: save it as UTF-8');
-  return withLines(Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString('utf8'), name);
+  const text = decode(bytes, name);
+  if (text.includes('\0')) {
+    throw notText(name, lineOf('\0', text), "contains a NUL byte, so it isn't a text file: save it as UTF-8");
+  }
+  return text.replaceAll(/\r\n?/g, '\n');
 }
 
-function decodeUtf16(bytes: Uint8Array, isLittle: boolean, name: string): string {
+function decode(bytes: Uint8Array, name: string): string {
+  const encoding = encodingOf(bytes);
   try {
-    return new TextDecoder(isLittle ? 'utf-16le' : 'utf-16be', { fatal: true }).decode(bytes);
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    throw notText(name, 1, 'begins as UTF-16 and is not: save it as UTF-8');
+    const line = lineOf(REPLACEMENT_CHARACTER, new TextDecoder(encoding).decode(bytes));
+    const problem = encoding === 'utf-8' ? 'is not UTF-8' : 'begins as UTF-16 and is not';
+    throw notText(name, line, `${problem}: save it as UTF-8`);
   }
 }
 
-function withLines(text: string, name: string): string {
-  const at = text.indexOf('\0');
-  if (at !== -1)
-    throw notText(
-      name,
-      text.slice(0, at).split('\n').length,
-      "contains a NUL byte, so it isn't a text file: save it as UTF-8",
-    );
-  return text.includes('\r') ? text.replaceAll(/\r\n?/g, '\n') : text;
-}
-
-const LINE_FEED = 10;
-
-/** Returns the number, starting at 1, of the first line that isn't valid UTF-8. */
-function lineOfFault(bytes: Uint8Array): number {
-  for (let start = 0, line = 1; ; line += 1) {
-    const end = bytes.indexOf(LINE_FEED, start);
-    if (end === -1 || !isUtf8(bytes.subarray(start, end))) return line;
-    start = end + 1;
-  }
+/** Returns the number, starting at 1, of the first line that contains `character`. */
+function lineOf(character: string, text: string): number {
+  return text.slice(0, text.indexOf(character)).split('\n').length;
 }
 
 function notText(name: string, line: number, what: string): UsageError {

@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 
 const ASK_AGAIN_MS = 20;
@@ -51,7 +52,7 @@ export abstract class ServerProcess {
     while (!(await this.serves())) {
       if (child.exitCode !== null || Date.now() > endsAt)
         throw new Error(`${child.spawnfile} does not start: ${output}`);
-      await new Promise((resolve) => setTimeout(resolve, ASK_AGAIN_MS));
+      await pause(ASK_AGAIN_MS);
     }
   }
 

@@ -1,6 +1,6 @@
+import { backoffMs, fraction } from '@synod/base';
 import type { CancelTimer } from '@synod/base';
 import type { NodeRecord } from '@synod/jobs';
-import { backoffMs, fraction } from './jitter.js';
 import { asDiscoveryError, isFinal } from './node-store.js';
 import type { DiscoveryModules, DiscoveryError } from './node-store.js';
 import type { HealthTracker } from './store-health.js';

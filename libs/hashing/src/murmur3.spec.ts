@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { avalanche, murmur3, murmur3OfBytes, murmur3Signed } from './murmur3.js';
-import { utf8Bytes } from './utf8.js';
 
 const bytesOf = (hex: string) => Uint8Array.from(hex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
 
@@ -72,17 +71,5 @@ describe('MurmurHash3 x86_32', () => {
       expect(flipped / 1_000).toBeGreaterThan(15);
       expect(flipped / 1_000).toBeLessThan(17);
     }
-  });
-});
-
-describe('UTF-8', () => {
-  it('is what every encoder makes of a text, lone surrogates included', () => {
-    const anyText = fc.array(fc.integer({ min: 0, max: 0xffff }), { maxLength: 20 });
-    fc.assert(
-      fc.property(anyText, (codes) => {
-        const text = String.fromCharCode(...codes);
-        expect([...utf8Bytes(text)]).toEqual([...new TextEncoder().encode(text)]);
-      }),
-    );
   });
 });

@@ -1,4 +1,6 @@
-import { utf8Bytes } from './utf8.js';
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+
+const utf8Encoder = new TextEncoder();
 
 /**
  * MurmurHash3 (the 32-bit x86 variant) of the UTF-8 bytes of a text. It is used to place jobs on workers.
@@ -50,7 +52,7 @@ export function murmur3Signed(text: string, seed: number): number {
 }
 
 function murmur3OfUtf8(text: string, seed: number): number {
-  return murmur3OfBytes(utf8Bytes(text), seed) | 0;
+  return murmur3OfBytes(utf8Encoder.encode(text), seed) | 0;
 }
 
 /** MurmurHash3 over raw bytes. */

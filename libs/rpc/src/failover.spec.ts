@@ -1,5 +1,5 @@
 import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
-import { AddressRotation, backoffMs, callUnary, ClientPool, rpcError, unary, withFailover } from './index.js';
+import { AddressRotation, callUnary, ClientPool, rpcError, unary, withFailover } from './index.js';
 import type { FailoverTime } from './index.js';
 import { Bench, failure, PLAIN } from './rpc.spec-support.js';
 import { services } from '@synod/wire';
@@ -121,14 +121,5 @@ describe('withFailover', () => {
       pool.close();
       await Promise.all([bench.close(), other.close()]);
     }
-  });
-});
-
-describe('backoffMs', () => {
-  it('lies between a half and the whole of a doubling up to 1 s', () => {
-    const highest = { nextUint32: () => 2 ** 32 - 1 };
-    const lowest = { nextUint32: () => 0 };
-    expect([1, 2, 5, 6, 60].map((round) => backoffMs(round, highest))).toEqual([50, 100, 800, 1_000, 1_000]);
-    expect([1, 2, 5, 6, 60].map((round) => backoffMs(round, lowest))).toEqual([25, 50, 400, 500, 500]);
   });
 });

@@ -1,4 +1,6 @@
+import { backoffMs, sleep } from '@synod/base';
 import type { Random } from '@synod/base';
+import { systemTimers } from '@synod/observability';
 import { FAILOVER_BACKOFF_INITIAL_MS, FAILOVER_BACKOFF_MAX_MS } from './limits.js';
 import { rpcError, RpcError } from './rpc-error.js';
 
@@ -71,7 +73,7 @@ export interface FailoverAttempt {
 
 /**
  * Calls `fn` with the current address. After each retryable error, calls it again with the next address. It waits only
- * after all addresses have failed, before it starts the next round (see {@link backoffMs}). At the deadline, it rejects
+ * after all addresses have failed, before it starts the next round (see {@link failoverDelayMs}). At the deadline, it rejects
  * with the last error. `fn` must be safe to repeat, because a failed call may have taken effect.
  */
 export async function withFailover<T>(
@@ -89,7 +91,7 @@ export async function withFailover<T>(
       if (!(error instanceof RpcError) || !retryable(error)) throw error;
       rotation.leave(address);
       const round = Math.floor(attempt / rotation.size);
-      const delayMs = attempt % rotation.size === 0 ? backoffMs(round, time.random) : 0;
+      const delayMs = attempt % rotation.size === 0 ? failoverDelayMs(round, time.random) : 0;
       if (time.monotonicMs() + delayMs >= endsAtMs) throw error;
       if (delayMs > 0) await time.wait(delayMs, signal);
       if (signal?.aborted === true)
@@ -106,23 +108,12 @@ function isUnavailable(error: RpcError): boolean {
  * Returns how long to wait after all addresses have failed for the `round`-th time. The wait starts at 50 ms and
  * doubles each round, up to 1 s. Jitter then shortens it by up to half.
  */
-export function backoffMs(round: number, random: Random): number {
-  const full = Math.min(FAILOVER_BACKOFF_MAX_MS, FAILOVER_BACKOFF_INITIAL_MS * 2 ** Math.min(round - 1, 20));
-  return Math.round(full / 2 + (full / 2) * (random.nextUint32() / 2 ** 32));
+export function failoverDelayMs(round: number, random: Random): number {
+  return Math.round(backoffMs(round, FAILOVER_BACKOFF_INITIAL_MS, FAILOVER_BACKOFF_MAX_MS, random));
 }
 
 export const systemTime: FailoverTime = {
   monotonicMs: () => performance.now(),
-  wait: (delayMs, signal) =>
-    new Promise((resolve) => {
-      const finish = () => {
-        clearTimeout(timer);
-        signal?.removeEventListener('abort', finish);
-        resolve();
-      };
-      const timer = setTimeout(finish, delayMs);
-      if (signal?.aborted === true) finish();
-      else signal?.addEventListener('abort', finish, { once: true });
-    }),
+  wait: (delayMs, signal) => sleep(systemTimers, delayMs, signal),
   random: { nextUint32: () => Math.floor(Math.random() * 2 ** 32) },
 };

@@ -10,7 +10,7 @@ export { callUnary, connect } from './client.js';
 export type { ConnectOptions } from './client.js';
 export { openStrictStream } from './encoded-stream.js';
 export type { EncodedStream } from './encoded-stream.js';
-export { AddressRotation, backoffMs, withFailover } from './failover.js';
+export { AddressRotation, withFailover } from './failover.js';
 export type { FailoverTime } from './failover.js';
 export { bidi, clientStream, encodedBidi, encodedUnary, serverStream, unary, unimplemented } from './handlers.js';
 export type { AnyHandler, Handlers, ServiceConstructor, UnaryHandler } from './handlers.js';

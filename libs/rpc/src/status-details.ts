@@ -79,10 +79,9 @@ function fitting(pairs: readonly (readonly [string, string])[], roomBytes: numbe
 }
 
 function shortened(message: string): string {
-  // grpc-js can't send a string with an unpaired UTF-16 surrogate. Converting to UTF-8 and back replaces any with
-  // U+FFFD.
+  // grpc-js can't send a string with an unpaired UTF-16 surrogate.
   const bytes = Buffer.from(message);
-  if (bytes.length <= MAX_MESSAGE_TEXT_BYTES) return bytes.toString();
+  if (bytes.length <= MAX_MESSAGE_TEXT_BYTES) return message.toWellFormed();
   return `${bytes.toString('utf8', 0, MAX_MESSAGE_TEXT_BYTES - 3).replace(/\uFFFD+$/, '')}…`;
 }
 

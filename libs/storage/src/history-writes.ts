@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { seal, unseal } from './bytes.js';
 import { indexRows, readBlockKey } from './history-index.js';
 import { countJobs } from './history-shares.js';
@@ -130,7 +131,7 @@ export async function describeWrites(
       bytes += block.records.length;
       if (bytes < yieldAtBytes) continue;
       yieldAtBytes = bytes + DESCRIBED_PER_TURN_BYTES;
-      await new Promise((resolve) => setImmediate(resolve));
+      await nextTurn();
       if (isClosed()) return undefined;
     }
     const storedTerms = stored?.terms ?? [];

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { isUtf16, savedSecret } from '@synod/base';
+import { encodingOf, savedSecret } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { SECRET_VALUE_MAX_BYTES } from '@synod/wire';
 import { readAll } from './io.js';
@@ -26,7 +26,7 @@ async function readPiped(stdin: CliIo['stdin']): Promise<string> {
   const bytes = await readAll(stdin, SECRET_VALUE_MAX_BYTES + MAX_DROPPED_BYTES).catch((error: unknown) => {
     throw error instanceof RangeError ? tooLarge() : error;
   });
-  if (isUtf16(bytes)) throw invalid('is saved as UTF-16: save it as UTF-8');
+  if (encodingOf(bytes) !== 'utf-8') throw invalid('is saved as UTF-16: save it as UTF-8');
   if (bytes.includes(0) || !isUtf8(bytes)) throw invalid('is not UTF-8 text: encode it in base64');
   return savedSecret(bytes.toString());
 }

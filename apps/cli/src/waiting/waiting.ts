@@ -1,7 +1,8 @@
+import { sleep } from '@synod/base';
 import { isFinal, type Job } from '@synod/client';
+import { systemTimers } from '@synod/observability';
 import { statusText } from '../output/explanation-text.js';
 import type { CliSession } from '../session/session.js';
-import { pause } from './watch.js';
 
 /** The longest interval between status polls. The interval starts shorter and doubles up to this value. */
 const LONGEST_PAUSE_MS = 10_000;
@@ -20,24 +21,24 @@ export function reportWhileWaiting<Result>(
   ended: Promise<Result>,
   poll: () => Promise<string | undefined>,
 ): Promise<Result> {
-  const nothing = (): void => undefined;
-  if (!session.structured) void reportStatus(session, ended.then(nothing, nothing), poll);
-  return ended;
+  if (session.structured) return ended;
+  const reporting = new AbortController();
+  void reportStatus(session, reporting.signal, poll);
+  return ended.finally(() => reporting.abort());
 }
 
 async function reportStatus(
   session: CliSession,
-  over: Promise<void>,
+  signal: AbortSignal,
   poll: () => Promise<string | undefined>,
 ): Promise<void> {
-  let isOver = false;
-  void over.then(() => (isOver = true));
   let lastReported: string | undefined;
   for (let pauseMs = session.io.quietMs; ; pauseMs = Math.min(pauseMs * 2, LONGEST_PAUSE_MS)) {
-    await pause(pauseMs, over);
+    await sleep(systemTimers, pauseMs, signal);
+    if (signal.aborted) return;
     // Ignore a failed poll. The CLI reports an unreachable cluster elsewhere, and the next poll may succeed.
     const text = await poll().catch(() => undefined);
-    if (isOver) return;
+    if (signal.aborted) return;
     if (text !== undefined && text !== lastReported) session.note((lastReported = text));
   }
 }

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
 import { option } from '@synod/config';
 import type { Command } from 'commander';
 import { EXIT } from '../errors/failure.js';
@@ -29,26 +31,19 @@ export async function watching(session: CliSession, { watch }: WatchFlags, rende
   if (watch === undefined) return render();
   session.beginWatch();
   const everyMs = watch === true ? DEFAULT_EVERY_MS : watch;
-  let stop: () => void = () => undefined;
-  const stopped = new Promise<'stopped'>((resolve) => (stop = () => resolve('stopped')));
-  const stopListening = session.io.onInterrupt(stop);
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  const interrupted = once(signal, 'abort');
+  const stopListening = session.io.onInterrupt(() => interruption.abort());
   try {
     for (;;) {
-      const rendered = render();
-      rendered.catch(() => undefined);
-      if ((await Promise.race([stopped, rendered])) === 'stopped') break;
-      if ((await Promise.race([stopped, pause(everyMs, stopped)])) === 'stopped') break;
+      await Promise.race([interrupted, render()]);
+      await pause(everyMs, undefined, { signal });
     }
+  } catch (error) {
+    if (!signal.aborted) throw error;
     session.exitStatus = EXIT.interrupted;
   } finally {
     stopListening();
   }
-}
-
-/** Sleeps for `ms`. If `givenUp` resolves first, the timer is cleared and the returned promise never resolves. */
-export function pause(ms: number, givenUp: Promise<unknown>): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms);
-    void givenUp.then(() => clearTimeout(timer));
-  });
 }

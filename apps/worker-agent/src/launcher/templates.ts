@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { UsageError } from '@synod/config';
+import { decodeText, UsageError } from '@synod/config';
 import { DEFAULT_POD_TEMPLATE } from '@synod/jobs';
 import { messageOf } from '../shared/platform/platform.js';
 import { JOB_CONTAINER } from './kubernetes/objects.js';
@@ -26,7 +26,7 @@ const REFUSED_IN_CONTAINER = ['image', 'imagePullPolicy', 'command', 'args', 're
 /** Reads a JSON file of templates by name. The default template exists even without a file. Throws UsageError. */
 export function readTemplates(file: string | undefined): ReadonlyMap<string, PodTemplate> {
   try {
-    const given: unknown = file === undefined ? {} : JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
+    const given: unknown = file === undefined ? {} : JSON.parse(decodeText(readFileSync(file), file));
     if (!isObject(given)) throw new Error('write an object with one key for each template');
     const entries = Object.entries({ [DEFAULT_POD_TEMPLATE]: {}, ...given });
     return new Map(entries.map(([name, template]) => [name, checkedTemplate(name, template)]));

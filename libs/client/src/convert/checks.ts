@@ -2,7 +2,7 @@ import { messageShape, TOKEN_FIELDS, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { invalid, SynodClientError } from '../errors.js';
 import { isObject, isPlainObject, isUnset, type Fields } from '../values/plain.js';
-import { isWellFormed, refusedValue } from '../values/text-of.js';
+import { refusedValue } from '../values/text-of.js';
 import { fieldHint } from './field-hints.js';
 import { givenBytes, givenEntries, givenText } from './loose-fields.js';
 
@@ -134,7 +134,7 @@ const anything: Check = (value) => value;
 /** Refuses half of a surrogate pair, which encoding would replace with another character. */
 function checkText(value: unknown, path: string, name: string): unknown {
   if (typeof value !== 'string') return givenText(value, path + name);
-  if (isWellFormed(value)) return value;
+  if (value.isWellFormed()) return value;
   throw invalid(`${path}${name}`, 'is not valid Unicode: remove the half of a surrogate pair, or use base64');
 }
 

@@ -1,7 +1,6 @@
 import type { GivenParameter } from '@synod/wire';
 import type { Parameter } from '../generated/api-types.js';
 import type { ParameterValues } from '../types.js';
-import { isWellFormed } from '../values/text-of.js';
 import { invalid, required } from './checks.js';
 import { givenEntries } from './loose-fields.js';
 
@@ -32,7 +31,7 @@ export function givenValues(values: ParameterValues, field: string): Readonly<Re
 function valueText(value: unknown, field: string): string {
   if (typeof value === 'string') {
     // Encoding would replace half of a surrogate pair with another character.
-    if (!isWellFormed(value)) throw invalid(field, 'is not valid Unicode: encode binary data as base64');
+    if (!value.isWellFormed()) throw invalid(field, 'is not valid Unicode: encode binary data as base64');
     return value;
   }
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value);

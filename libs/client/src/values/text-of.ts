@@ -23,14 +23,9 @@ export function unlessThrown<Value>(read: () => Value): Value | undefined {
   }
 }
 
-/** Whether the text has no half of a surrogate pair, which UTF-8 can't hold. */
-export function isWellFormed(text: string): boolean {
-  return !/\p{Surrogate}/u.test(text);
-}
-
 /** Returns the start of a text, as valid Unicode. Protobuf allows no half of a surrogate pair. */
 export function validStart(text: string, maxCharacters: number): string {
-  return text.slice(0, maxCharacters).replaceAll(/\p{Surrogate}/gu, '\uFFFD');
+  return text.slice(0, maxCharacters).toWellFormed();
 }
 
 const MAX_SHOWN_CHARACTERS = 100;

@@ -1,5 +1,5 @@
+import { sleep } from '@synod/base';
 import type { Calls } from '../connection/calls.js';
-import { pause } from '../connection/backoff.js';
 import { clientError } from '../errors.js';
 import { watch, type WatchStep } from './watch.js';
 
@@ -75,7 +75,7 @@ export class EndWatch {
     this.running = true;
     let cursor = '';
     while (true) {
-      await pause(this.calls.time, GATHER_MS, undefined);
+      await sleep(this.calls.time, GATHER_MS);
       if (this.waiters.size === 0) break;
       this.stream = new AbortController();
       const { signal } = this.stream;

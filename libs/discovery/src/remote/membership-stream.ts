@@ -1,3 +1,4 @@
+import { backoffMs } from '@synod/base';
 import type { CancelTimer } from '@synod/base';
 import { nodeFromWire, nodeKinds } from '@synod/contracts';
 import type { NodeRecord } from '@synod/jobs';
@@ -5,7 +6,6 @@ import { messagesOf } from '@synod/rpc';
 import type { AddressRotation, ClientPool } from '@synod/rpc';
 import type { services, WireWatchNodesResponse } from '@synod/wire';
 import type { DriverContext } from '../driven-node-store.js';
-import { backoffMs } from '../jitter.js';
 import type { NodeKind } from '../node-store.js';
 import { fromRpc } from './remote-errors.js';
 

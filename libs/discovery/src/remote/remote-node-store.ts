@@ -1,3 +1,4 @@
+import { fraction } from '@synod/base';
 import { nodeToWire } from '@synod/contracts';
 import { rendezvousOrder } from '@synod/hashing';
 import type { NodeRecord } from '@synod/jobs';
@@ -6,7 +7,6 @@ import type { RpcSecurity, RpcError } from '@synod/rpc';
 import { services } from '@synod/wire';
 import { DrivenNodeStore } from '../driven-node-store.js';
 import type { DriverContext, StoreDriver } from '../driven-node-store.js';
-import { fraction } from '../jitter.js';
 import type { DiscoveryModules, NodeKind, NodeStore } from '../node-store.js';
 import { MembershipStream } from './membership-stream.js';
 import type { RegistryClient } from './membership-stream.js';

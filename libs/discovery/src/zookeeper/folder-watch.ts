@@ -1,7 +1,7 @@
+import { backoffMs, fraction } from '@synod/base';
 import type { CancelTimer } from '@synod/base';
 import type { NodeRecord } from '@synod/jobs';
 import type { DriverContext } from '../driven-node-store.js';
-import { backoffMs, fraction } from '../jitter.js';
 import { asDiscoveryError } from '../node-store.js';
 import type { NodeKind } from '../node-store.js';
 import type { ZooKeeperClient } from './zookeeper-client.js';

@@ -1,8 +1,7 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { formatAddress } from '@synod/base';
+import { backoffMs, formatAddress } from '@synod/base';
 import type { CancelTimer } from '@synod/base';
-import { backoffMs } from '../jitter.js';
 import { storeUnavailable } from '../node-store.js';
 import type { DiscoveryModules } from '../node-store.js';
 import { answerChallenge } from './digest-md5.js';

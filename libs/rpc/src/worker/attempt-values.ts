@@ -1,6 +1,6 @@
 import type { ValueServiceClient, WireAttemptRefInput } from '@synod/wire';
 import { ConcurrencyLimiter } from '../concurrency-limiter.js';
-import { AddressRotation, backoffMs, systemTime } from '../failover.js';
+import { AddressRotation, failoverDelayMs, systemTime } from '../failover.js';
 import type { FailoverTime } from '../failover.js';
 import { RpcError } from '../rpc-error.js';
 import type { RpcSecurity } from '../security.js';
@@ -151,7 +151,7 @@ export class AttemptValues {
       if (this.#time.monotonicMs() >= giveUpAtMs) {
         throw transferError(failures.find(({ reason }) => reason !== 'UNREACHABLE') ?? (failures[0] as RpcError));
       }
-      await this.#time.wait(backoffMs(round, this.#time.random), signal);
+      await this.#time.wait(failoverDelayMs(round, this.#time.random), signal);
     }
   }
 

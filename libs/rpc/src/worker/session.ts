@@ -13,7 +13,7 @@ import type {
   WireSessionResponse,
   WireWelcome,
 } from '@synod/wire';
-import { backoffMs } from '../failover.js';
+import { failoverDelayMs } from '../failover.js';
 import type { LeaderSeeker } from '../leader-seeker.js';
 import { rpcError } from '../rpc-error.js';
 import { toRpcError } from '../status-details.js';
@@ -515,6 +515,6 @@ export class WorkerSession {
     this.#failures += 1;
     const round = Math.floor(this.#failures / Math.max(1, coordinators.all.length));
     const jitterMs = (RECONNECT_JITTER_MS * random.nextUint32()) / 2 ** 32;
-    this.#connectAfter(round === 0 ? jitterMs : backoffMs(round, random));
+    this.#connectAfter(round === 0 ? jitterMs : failoverDelayMs(round, random));
   }
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '@synod/base';
 import { Cluster, Redis } from 'ioredis';
 import type { RedisOptions } from 'ioredis';
 import type { RedisAddress } from './redis-address.js';
@@ -7,6 +8,7 @@ import { loadTls } from './redis-tls.js';
 import type { FollowTls } from './redis-tls.js';
 
 const MAX_RECONNECT_PAUSE_MS = 1_000;
+const FIRST_RECONNECT_PAUSE_MS = 100;
 const CLUSTER_NOT_READY = "the Cluster isn't ready: CLUSTER INFO must say cluster_state:ok";
 
 /**
@@ -54,5 +56,5 @@ export function createClient(
 }
 
 function pauseMs(attempts: number): number {
-  return Math.min(MAX_RECONNECT_PAUSE_MS, 50 * 2 ** Math.min(attempts, 10));
+  return backoffMs(attempts, FIRST_RECONNECT_PAUSE_MS, MAX_RECONNECT_PAUSE_MS);
 }

@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { text } from 'node:stream/consumers';
+import { setTimeout as pause } from 'node:timers/promises';
 import { BACKUP_MAGIC, formatBytes } from '@synod/base';
 import type { ClusterRelease } from '@synod/client';
 import { backupPassphrase, UsageError } from '@synod/config';
@@ -220,7 +221,7 @@ async function waitUntil(session: CliSession, wallMs: number): Promise<void> {
   );
   // Wait an extra 200 ms. The coordinator rejects a request that comes too early by its own clock, which may be
   // slightly behind this host's clock.
-  await new Promise((resolve) => setTimeout(resolve, waitMs + 200));
+  await pause(waitMs + 200);
 }
 
 function planText({ wasHeld, backupMs, beforeSlot, readyJobs, failedJobs, schedules }: ClusterRelease): string {

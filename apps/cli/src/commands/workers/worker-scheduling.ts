@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { WorkerSchedulingChange } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { CliError, EXIT } from '../../errors/failure.js';
@@ -125,7 +126,7 @@ async function untilIdle(session: CliSession, workerId: string, timeoutMs: numbe
       const advice = 'wait on with --wait, or end them with --deadline';
       throw new CliError('waitedTooLong', `${what}; ${advice}`, EXIT.timedOut);
     }
-    await new Promise((resolve) => setTimeout(resolve, Math.min(POLL_INTERVAL_MS, leftMs)));
+    await pause(Math.min(POLL_INTERVAL_MS, leftMs));
   }
 }
 

@@ -69,7 +69,7 @@ function mapToWire({ name }: FieldShape, map: Values): Values {
 
 /** JSON can spell half of a surrogate pair, which protobuf would replace with another character. */
 function checkUnicode(field: string, value: unknown): void {
-  if (typeof value !== 'string' || !/\p{Surrogate}/u.test(value)) return;
+  if (typeof value !== 'string' || value.isWellFormed()) return;
   const description = 'is not valid Unicode: remove the half of a surrogate pair, or use base64';
   throw invalidArgument([{ field, description }]);
 }

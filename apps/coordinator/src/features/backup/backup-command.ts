@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { TypedError } from '@synod/base';
+import { sleep, TypedError } from '@synod/base';
 import type { CancelTimer, Timers } from '@synod/base';
 import type { BackupStore } from './backup-store.js';
 
@@ -100,7 +100,7 @@ export class BackupCommand implements BackupStore {
     closed.catch(() => undefined);
     await once(child, 'exit');
     signalGroup(child, 'SIGKILL');
-    await Promise.race([closed, new Promise<void>((resolve) => void this.timers.after(CLOSE_TIMEOUT_MS, resolve))]);
+    await Promise.race([closed, sleep(this.timers, CLOSE_TIMEOUT_MS)]);
     const ending = child.signalCode ?? child.exitCode ?? 0;
     if (ending === 0) return;
     const how = typeof ending === 'number' ? `with status ${ending}` : `by ${ending}`;

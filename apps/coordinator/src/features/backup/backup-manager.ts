@@ -1,4 +1,4 @@
-import { TypedError } from '@synod/base';
+import { sleep, TypedError } from '@synod/base';
 import type { CancelTimer, Clock, Logger, NominalTimes, Timers } from '@synod/base';
 import { formatDuration } from '@synod/config';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -104,7 +104,7 @@ export class BackupManager implements LeaderTask {
     this.stopped = true;
     this.cancelCheck();
     this.onLeadershipLost();
-    const timeout = new Promise<void>((resolve) => void this.modules.timers.after(STOP_TIMEOUT_MS, resolve));
+    const timeout = sleep(this.modules.timers, STOP_TIMEOUT_MS);
     await Promise.race([this.runningCheck, timeout]);
   }
 

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Clock } from '@synod/base';
 import type { Slot } from '@synod/consensus';
 import { apiError } from '@synod/rpc';
@@ -79,7 +80,7 @@ async function* encodeBackup(modules: BackupModules, passphrase: string): AsyncG
       const { data } = await snapshot.chunk(index);
       if (passphrase !== '') keys.addFor(data);
       yield await encode({ kind: 'state', data });
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      await pause(PAUSE_MS);
     }
     const query = { jobId: '', fromSlot: '0', fromPart: 0, throughSlot: String(info.slot), acceptsRemovals: true };
     let removals: Uint8Array | undefined;

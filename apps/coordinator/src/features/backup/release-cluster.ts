@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '@synod/base';
 import { ChildStates, FINAL_JOB_STATES, runsAtMostOnce, stepsOf } from '@synod/jobs';
 import type { AssignedJob, Command, CommandReply, Hold, JobId, JobRecord, JobsView } from '@synod/jobs';
@@ -74,12 +75,12 @@ async function countMaybeStarted(
       for (const job of withUnfinishedDescendants(view, outermost)) {
         found[job.state === 'ready' ? 'ready' : 'waiting'] += countUnstarted(job);
         examined += 1;
-        if (examined % PAGE_SIZE === 0) await new Promise((resolve) => setImmediate(resolve));
+        if (examined % PAGE_SIZE === 0) await nextTurn();
       }
     }
     if (next === undefined) return found;
     before = next;
-    await new Promise((resolve) => setImmediate(resolve));
+    await nextTurn();
   }
 }
 
@@ -115,7 +116,7 @@ async function countAssigned(
     const state = view.isStillStaged(jobId) ? 'waiting' : view.job(jobId)?.state;
     if (part === undefined && (state === 'waiting' || state === 'ready')) found[state] += 1;
     if (part !== undefined && state !== undefined && !FINAL_JOB_STATES.has(state)) found.waiting += 1;
-    if ((index + 1) % PAGE_SIZE === 0) await new Promise((resolve) => setImmediate(resolve));
+    if ((index + 1) % PAGE_SIZE === 0) await nextTurn();
   }
   return found;
 }

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobToWire } from '@synod/contracts';
 import type { JobId, JobsView } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
@@ -34,7 +35,7 @@ export async function* withJobs(
       events = [];
       bytes = 0;
       // Converting many large jobs in a row would hold up the coordinator.
-      await new Promise((resolve) => setImmediate(resolve));
+      await nextTurn();
     }
     yield { events, cursor: response.cursor };
   }

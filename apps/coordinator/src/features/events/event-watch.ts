@@ -1,4 +1,4 @@
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout } from 'node:timers/promises';
 import { compareEventPositions, cursorToWire, eventToWire } from '@synod/contracts';
 import type { EventPosition, WatchEventsQuery } from '@synod/contracts';
 import type { JobEvent } from '@synod/jobs';
@@ -98,7 +98,7 @@ export class EventWatch {
       if (events.length > 0) yield { events, cursor: cursorToWire(position) };
       else if (unwanted >= MAX_UNWANTED_EVENTS) {
         unwanted = 0;
-        await new Promise((resolve) => setImmediate(resolve));
+        await nextTurn();
         yield { events: [], cursor: cursorToWire(position) };
       }
     }

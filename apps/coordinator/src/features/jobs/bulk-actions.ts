@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   cancelJobsFromWire,
   changeJobsFromWire,
@@ -271,7 +272,7 @@ async function act(
     }
     const unanswered = outcomes.find(isRecallUnanswered);
     if (unanswered) throw jobIds.length === 0 ? unanswered : incomplete(jobIds.length, unanswered.facts.jobId);
-    await new Promise((resolve) => setImmediate(resolve));
+    await nextTurn();
     await modules.workingMemory.waitForCheckpoint();
   }
   return { result: { jobIds: isReversed ? jobIds.toReversed() : jobIds, skipped, ...rest } };

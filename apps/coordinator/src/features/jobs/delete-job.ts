@@ -1,3 +1,4 @@
+import { sleep } from '@synod/base';
 import type { Clock, Timers } from '@synod/base';
 import { CommandRefusedError, deleteJobFromWire, RequestRefusedError } from '@synod/contracts';
 import { deletedJobOf, hasItems, isNested, queuesOfSpec, stepsOf } from '@synod/jobs';
@@ -161,5 +162,5 @@ async function withEarlierJobs(findJob: FindJob, newestId: JobId | undefined): P
 
 async function letCallersFetchResult({ stampClock, timers }: DeleteModules, { finishedAtMs = 0 }: JobRecord) {
   const waitMs = Math.min(RESULT_FETCH_MS, finishedAtMs + RESULT_FETCH_MS - stampClock.wallMs());
-  if (waitMs > 0) await new Promise<void>((resolve) => timers.after(waitMs, resolve));
+  if (waitMs > 0) await sleep(timers, waitMs);
 }

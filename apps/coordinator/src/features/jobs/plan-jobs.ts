@@ -1,3 +1,4 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { allStepsIn, CommandRefusedError, ContractError, describeError, PAGE_MAX_BYTES } from '@synod/contracts';
 import { estimateBytes } from '@synod/jobs';
 import type { CommandRefusal, JobSpec, JobsView } from '@synod/jobs';
@@ -108,8 +109,4 @@ export async function checkHoldable(
 function demandOf({ resources, constraints }: JobSpec, indexes: readonly number[]): string {
   if (indexes.length > 0) return indexes.map((index) => `.workflow.steps[${index}]`).join('.job');
   return resources ? '.resources' : constraints ? '.constraints' : '.broadcast';
-}
-
-function yieldToEventLoop(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }

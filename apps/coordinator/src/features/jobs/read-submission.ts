@@ -1,3 +1,4 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { SubmissionReader } from '@synod/contracts';
 import type { SpecDefaults, WireSubmissionChunk } from '@synod/contracts';
 import type { SubmitJobs } from '@synod/jobs';
@@ -71,8 +72,4 @@ export async function readSubmission(
  */
 function pauseAfter(jobsRead: number, pacer: Pacer): Promise<void> {
   return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : yieldToEventLoop();
-}
-
-function yieldToEventLoop(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { TypedError } from '@synod/base';
+import { sleep, TypedError } from '@synod/base';
 import type { Logger, Timers } from '@synod/base';
 import { UsageError } from '@synod/config';
 import type { MemberSet } from '@synod/consensus';
@@ -83,7 +83,7 @@ export async function foundGroup(
           modules.refusal?.message ?? 'a new group is founded by all of its members together: waiting for the others',
         );
       }
-      await new Promise<void>((resolve) => void modules.timers.after(GREET_INTERVAL_MS, resolve));
+      await sleep(modules.timers, GREET_INTERVAL_MS);
       modules.signal.throwIfAborted();
     }
   } finally {

@@ -1,3 +1,4 @@
+import { sleep } from '@synod/base';
 import type { Logger, Timers } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { memberSetFromWire } from '@synod/contracts';
@@ -66,7 +67,7 @@ export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | 
         if (attempt < join.length)
           logger.warn({ address, reason: error.message }, 'cannot join the group yet: retrying');
       }
-      await new Promise<void>((resolve) => void timers.after(RETRY_MS, resolve));
+      await sleep(timers, RETRY_MS);
       signal.throwIfAborted();
     }
     return undefined;

@@ -1,4 +1,5 @@
-import type { CancelTimer, Timers } from '@synod/base';
+import { sleep } from '@synod/base';
+import type { Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { JobLogsQuery } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
@@ -160,15 +161,7 @@ export class LogFollower {
 
 /** Waits for one polling interval, or until `signal` aborts. */
 export function pause(timers: Timers, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      cancel();
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const cancel: CancelTimer = timers.after(POLL_INTERVAL_MS, end);
-    signal.addEventListener('abort', end, { once: true });
-  });
+  return sleep(timers, POLL_INTERVAL_MS, signal);
 }
 
 const CURSOR_ID = /^(\d{1,10})-(\d{1,16})-(\d{1,16})$/;

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobLinesFromWire, jobLogsFromWire } from '@synod/contracts';
 import {
   apiError,
@@ -114,7 +115,7 @@ async function* chunksOf(
   }
   // grpc-js first reports a broken stream as ended normally, and flags it as cancelled a moment later.
   // The flag of a stream that the worker has cancelled may come later still, which is why workers mark the end.
-  await new Promise((resolve) => setImmediate(resolve));
+  await nextTurn();
   const isCutOff = call.cancelled || (first.marksEnd && !hasEndMark);
   if (isCutOff) throw apiError('WORKER_GONE', 'the worker left in the middle of its log; try again');
 }

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   backfillScheduleFromWire,
   calendarFromWire,
@@ -373,7 +374,7 @@ function toWire(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeo
 async function allToWire(modules: Modules, records: readonly ScheduleRecord[]): Promise<WireScheduleInput[]> {
   const schedules: WireScheduleInput[] = [];
   for (const [at, record] of records.entries()) {
-    if (at > 0 && at % SCHEDULES_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+    if (at > 0 && at % SCHEDULES_PER_TURN === 0) await nextTurn();
     schedules.push(toWire(modules, record, undefined));
   }
   return schedules;

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock, Logger, Timers } from '@synod/base';
 import { decodeJobRecords } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
@@ -279,7 +280,7 @@ async function recordsIn(
     if (records.length >= wanted) return { records, last: block };
     if (records.length < yieldAt) continue;
     yieldAt = records.length + BATCH_JOBS;
-    await new Promise((resolve) => setImmediate(resolve));
+    await nextTurn();
   }
   return { records, last: blocks.at(-1) };
 }

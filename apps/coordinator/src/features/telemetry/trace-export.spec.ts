@@ -17,8 +17,11 @@ const lostConnection: Reply = () => Promise.reject(new TypeError('fetch failed')
 const noResponse: Reply = (signal) =>
   new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(new Error('aborted'))));
 
+/** The random number that leaves a wait at its full length. */
+const NO_JITTER = 2 ** 32;
+
 /** A leader whose collector gives these replies, and then accepts everything. Each finished job has one span. */
-function aLeader(replies: Reply[], randomUint32 = 0) {
+function aLeader(replies: Reply[], randomUint32 = NO_JITTER) {
   const clock = new VirtualClock();
   const requests: { atMs: number; spanIds: string[]; signal: AbortSignal }[] = [];
   jest.spyOn(globalThis, 'fetch').mockImplementation((_url, init) => {
@@ -115,7 +118,7 @@ describe('the export of traces', () => {
   });
 
   it.each([
-    [0, [1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]],
+    [NO_JITTER, [1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]],
     [2 ** 31, [750, 1_500, 3_000, 6_000, 12_000, 22_500, 22_500]],
   ])('the wait doubles up to a limit, and the random number %d shortens it', async (random, waitsMs) => {
     const leader = aLeader(Array<Reply>(waitsMs.length).fill(status(503)), random);

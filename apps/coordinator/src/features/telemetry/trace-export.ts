@@ -1,3 +1,4 @@
+import { backoffMs } from '@synod/base';
 import type { Logger, Metrics, Random } from '@synod/base';
 import type { JobId, JobRecord, JobsView } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
@@ -102,9 +103,7 @@ export class TraceExport implements LeaderTask {
     }
     // `Retry-After: 0`, or a date in the past, must not cause a burst of requests.
     if (retryAfterMs > 0) return Math.min(retryAfterMs, MAX_RETRY_AFTER_MS);
-    const backoffMs = Math.min(FIRST_BACKOFF_MS * 2 ** (this.failuresInARow - 1), MAX_BACKOFF_MS);
-    const jitter = this.modules.random.nextUint32() / 2 ** 32;
-    return backoffMs * (1 - jitter / 2);
+    return backoffMs(this.failuresInARow, FIRST_BACKOFF_MS, MAX_BACKOFF_MS, this.modules.random);
   }
 
   private dropped(spans: number, reason: DropReason, error?: unknown): void {

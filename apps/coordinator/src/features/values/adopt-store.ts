@@ -1,3 +1,4 @@
+import { sleep } from '@synod/base';
 import { MAX_ADOPTED_FOLDERS, VALUE_RETENTION_LEVEL, VALUES_LEVEL } from '@synod/jobs';
 import { CommandRefusedError } from '@synod/contracts';
 import { apiError } from '@synod/rpc';
@@ -78,7 +79,7 @@ async function confirmAbandoned(modules: AdoptModules, store: ValueStore, folder
   // A cluster of version 0.4 leaves no sign of life, so only its new objects can show that it runs.
   const unsigned = folders.filter((folder) => !others.some((sign) => sign.folder === folder));
   if (unsigned.length > 0) {
-    await pause(modules, RENEWAL_INTERVAL_MS);
+    await sleep(modules.timers, RENEWAL_INTERVAL_MS);
     const grown = grownFolders(inventory, await takeInventory(store, unsigned));
     if (grown.length > 0) throw storeInUse('written a value');
   }
@@ -90,7 +91,7 @@ async function awaitSilence(modules: AdoptModules, store: ValueStore): Promise<S
   const { signs } = modules;
   const first = await signs.look(store);
   for (let waitedMs = 0; !signs.areOthersSilent && waitedMs < SILENCE_MS; waitedMs += POLL_MS) {
-    await pause(modules, POLL_MS);
+    await sleep(modules.timers, POLL_MS);
     const { signsHash } = await signs.look(store);
     if (signsHash !== first.signsHash) throw storeInUse('renewed its sign of life');
   }
@@ -102,10 +103,6 @@ function storeInUse(evidence: string): Error {
     'VALUE_STORE_IN_USE',
     `Another cluster is running on this value store, and has just ${evidence} there. Stop it for good before you adopt the store. A restore drill needs no adoption.`,
   );
-}
-
-function pause({ timers }: AdoptModules, durationMs: number): Promise<void> {
-  return new Promise((resolve) => timers.after(durationMs, resolve));
 }
 
 /** Returns a marker that a majority sees. A replaced store has none, so it gets one, which the voters then look for. */
@@ -121,7 +118,7 @@ async function agreedMarker(modules: AdoptModules, store: ValueStore, call: Call
       if ((await listMarkers(store, identity.clusterId)).length === 0) await createMarker(store, identity.clusterId);
       monitor.checkSoon();
     }
-    await pause(modules, POLL_MS);
+    await sleep(modules.timers, POLL_MS);
   }
   throw apiError(
     'VALUE_STORES_DIFFER',

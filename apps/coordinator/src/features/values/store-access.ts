@@ -1,3 +1,4 @@
+import { sleep } from '@synod/base';
 import { CommandRefusedError } from '@synod/contracts';
 import { VALUES_LEVEL } from '@synod/jobs';
 import type { CallContext, RpcError } from '@synod/rpc';
@@ -33,7 +34,7 @@ export class StoreAccess {
       if (problem !== undefined) throw this.unavailable(problem);
       if (monitor.own === undefined) throw new CommandRefusedError({ code: 'noValueStore' });
       if (call.cancelled || clock.monotonicMs() >= giveUpAtMs) throw this.notEstablished();
-      await new Promise<void>((resolve) => timers.after(POLL_MS, resolve));
+      await sleep(timers, POLL_MS);
     }
   }
 

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { estimateShownJob, leadingPage, PAGE_MAX_BYTES, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import { isWorkflow, matchesFilter } from '@synod/jobs';
@@ -46,7 +47,7 @@ export async function listChildren(
       await countLoaded?.(shownBytes);
     }
     scanned += 1;
-    if (scanned % SCANNED_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+    if (scanned % SCANNED_PER_TURN === 0) await nextTurn();
   }
   const jobs = leadingPage(found, estimateShownJob);
   return { jobs, nextPageToken: String(found[jobs.length]?.part?.index ?? next ?? '') };

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { JobsView } from '@synod/jobs';
 import { explainJob } from '@synod/scheduling';
 import type { WireJobInput } from '@synod/wire';
@@ -21,7 +22,7 @@ export async function withPendingReasons(view: JobsView, jobs: readonly WireJobI
       shown.push(job);
       continue;
     }
-    if ((explained += 1) % EXPLAINED_AT_ONCE === 0) await new Promise((resolve) => setImmediate(resolve));
+    if ((explained += 1) % EXPLAINED_AT_ONCE === 0) await nextTurn();
     const pendingReason = explainJob(view, jobId)?.stalledBy;
     const withReason = pendingReason === undefined ? job : { ...job, parts: { ...parts, pendingReason } };
     shown.push(withAwaitedSignals(view, withReason));

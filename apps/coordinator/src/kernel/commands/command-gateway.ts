@@ -1,4 +1,4 @@
-import { SlidingWindow } from '@synod/base';
+import { backoffMs, SlidingWindow } from '@synod/base';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { Command, CommandEnvelope, CommandReply, JobsView } from '@synod/jobs';
@@ -409,8 +409,8 @@ export class CommandGateway {
   private backOff(): void {
     if (this.cancelBackoff !== undefined) return;
     const maxDelayMs = this.refusalsInARow < ELECTION_REFUSALS ? BACKOFF_IN_ELECTION_MS : BACKOFF_MAX_MS;
-    const delayMs = Math.min(BACKOFF_MIN_MS * 2 ** this.refusalsInARow, maxDelayMs);
     this.refusalsInARow += 1;
+    const delayMs = backoffMs(this.refusalsInARow, BACKOFF_MIN_MS, maxDelayMs);
     this.cancelBackoff = this.modules.timers.after(delayMs, () => {
       this.endBackoff();
       this.scheduleFlush();

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { decodeJobRecords, encodeJobRecords } from '@synod/contracts';
 import { parseJobId } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
@@ -35,7 +36,7 @@ export async function repairAndSelect(store: HistoryStore, blocks: readonly Bloc
     bytes += block.records.length;
     if (bytes < DECODED_AT_ONCE_BYTES) continue;
     bytes = 0;
-    await new Promise((resolve) => setImmediate(resolve));
+    await nextTurn();
   }
   return { runs: runs.filter((run) => run.length > 0), unreadable };
 }

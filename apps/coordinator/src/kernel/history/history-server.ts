@@ -1,3 +1,4 @@
+import { sleep } from '@synod/base';
 import type { Timers } from '@synod/base';
 import { encodeJobRecords, unsignedFromWire } from '@synod/contracts';
 import { rpcError } from '@synod/rpc';
@@ -62,7 +63,7 @@ export async function* serveHistory(
     }
     yield { blocks: blocks.map(({ slot, part, records }) => ({ slot: String(slot), part, records })), ...common };
     from = { slot: last.slot, part: last.part + 1 };
-    await new Promise<void>((resolve) => timers.after(RESPONSE_INTERVAL_MS, resolve));
+    await sleep(timers, RESPONSE_INTERVAL_MS);
   }
 }
 

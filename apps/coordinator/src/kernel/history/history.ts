@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { decodeJobRecords } from '@synod/contracts';
 import { mintJobId, parseJobId } from '@synod/jobs';
@@ -246,7 +247,7 @@ export class History {
       checkDamage();
       yield jobs;
       from = { slot: last.slot, part: last.part + 1 };
-      await new Promise((resolve) => setImmediate(resolve));
+      await nextTurn();
     }
   }
 

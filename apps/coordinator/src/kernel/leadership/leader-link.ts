@@ -1,3 +1,4 @@
+import { backoffMs } from '@synod/base';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
 import type { HeldPromise, NodeId } from '@synod/consensus';
 import { ballotToWire, workerHeardFromWire } from '@synod/contracts';
@@ -171,8 +172,8 @@ export class LeaderLink {
   }
 
   private connectLater(): void {
-    const delayMs = Math.min(RECONNECT_MIN_MS * 2 ** this.failures, RECONNECT_MAX_MS);
     this.failures += 1;
+    const delayMs = backoffMs(this.failures, RECONNECT_MIN_MS, RECONNECT_MAX_MS);
     this.modules.logger.debug({ leader: this.leader, delayMs }, 'the link to the leader broke');
     this.cancelReconnect = this.modules.timers.after(delayMs, () => {
       this.connect();

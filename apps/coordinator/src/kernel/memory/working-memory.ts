@@ -1,3 +1,4 @@
+import { sleep } from '@synod/base';
 import type { Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { JobsView } from '@synod/jobs';
@@ -57,7 +58,7 @@ export class WorkingMemory {
   /** Waits while the checkpoint is behind, but not for long: jobs must be cancellable while the disk is slow. */
   async waitForCheckpoint(): Promise<void> {
     for (let waitedMs = 0; this.isCheckpointBehind && waitedMs < MAX_CHECKPOINT_WAIT_MS; waitedMs += RECHECK_MS) {
-      await new Promise<void>((resolve) => this.modules.timers.after(RECHECK_MS, resolve));
+      await sleep(this.modules.timers, RECHECK_MS);
     }
   }
 

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Entry, Slot } from '@synod/consensus';
 import { assert } from '@synod/base';
 import type { LogStore } from '@synod/storage';
@@ -26,7 +27,7 @@ export async function replay(
       next = slot + 1;
     }
     // Yield to the event loop, so that the process can handle signals during a long replay.
-    await new Promise((resolve) => setImmediate(resolve));
+    await nextTurn();
     await pause();
   }
 }

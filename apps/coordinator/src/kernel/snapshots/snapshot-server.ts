@@ -1,3 +1,4 @@
+import { sleep } from '@synod/base';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type { NodeId, ReplicaStatus, Slot } from '@synod/consensus';
 import { unsignedFromWire } from '@synod/contracts';
@@ -142,7 +143,7 @@ export class SnapshotServer {
     logger.info({ peer, snapshotId, chunks, fromChunk: from }, 'a member fetches a snapshot from here');
     try {
       for (let index = from; index < chunks; index += 1) {
-        if (index > from) await new Promise<void>((resolve) => timers.after(CHUNK_INTERVAL_MS, resolve));
+        if (index > from) await sleep(timers, CHUNK_INTERVAL_MS);
         const chunk = await snapshot.chunk(index);
         let { data } = chunk;
         for (; acceptsFragments && data.length > FRAGMENT_BYTES; data = data.subarray(FRAGMENT_BYTES)) {

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '@synod/base';
 import type { JobsRestore, JobsStateMachine, StateRecord } from '@synod/jobs';
 import type { CheckpointRecord } from '@synod/storage';
@@ -24,7 +25,7 @@ export async function restoreState<Record>(
   const restore = begin(of.slot);
   let sliceEndMs = clock.monotonicMs() + SLICE_MS;
   const startNextSlice = async (): Promise<void> => {
-    await new Promise((resolve) => setImmediate(resolve));
+    await nextTurn();
     sliceEndMs = clock.monotonicMs() + SLICE_MS;
   };
   for await (const chunk of chunks) {

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync, renameSync, statSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { sleep } from '@synod/base';
 import type { Logger, Timers } from '@synod/base';
 import { guardArguments, type GuardArguments } from '../../shared/protocol/guard-arguments.js';
 import { guardSocketPath, readJsonFile, type DataDirectory } from '../../shared/storage/data-directory.js';
@@ -130,7 +131,7 @@ export class GuardLink {
     // A guard process that is told to `retire` exits, which closes the socket. With `leave` the guard keeps running, so
     // the agent must close the socket itself.
     if (how === 'leave') socket.end();
-    await Promise.race([closed, this.#wait(WELCOME_TIMEOUT_MS)]);
+    await Promise.race([closed, sleep(this.modules.timers, WELCOME_TIMEOUT_MS)]);
     socket.destroy();
   }
 
@@ -151,7 +152,7 @@ export class GuardLink {
       } catch (error) {
         this.modules.log.error({ error: messageOf(error) }, 'the guard could not be started');
         if (tries >= maxTries) throw error;
-        await this.#wait(Math.min(RETRY_MS * tries, MAX_RETRY_MS));
+        await sleep(this.modules.timers, Math.min(RETRY_MS * tries, MAX_RETRY_MS));
       }
     }
   }
@@ -257,9 +258,5 @@ export class GuardLink {
     });
     child.removeAllListeners();
     stdout?.destroy();
-  }
-
-  #wait(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.modules.timers.after(delayMs, () => resolve()));
   }
 }

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from '@synod/base';
 import { HAS_PROC } from '@synod/observability';
 import { removeHome } from '../../shared/containers/container-account.js';
@@ -46,7 +47,7 @@ export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModu
     } catch (error) {
       modules.log.warn({ error: messageOf(error) }, 'the processes of this host could not be listed');
     }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await pause(POLL_MS);
   }
   modules.log.error({ attempts: orphans.map((it) => it.key) }, 'processes of a dead guard could not be ended');
 }

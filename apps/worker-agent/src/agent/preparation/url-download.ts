@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import { readRetryAfterMs, type Clock, type Logger, type Timers } from '@synod/base';
+import { type Clock, type Logger, readRetryAfterMs, sleep, type Timers } from '@synod/base';
 import type { RemoteFile } from '@synod/jobs';
 import { ProxyError, routeNote } from '@synod/outbound';
 import { whileRoomLasts } from '@synod/storage';
@@ -85,7 +85,8 @@ export class UrlDownload implements Download {
           const message = `cannot fetch ${withoutQuery(url)}: ${error.message}`;
           throw new PreparationError({ code: 'fetchFailed', url }, message);
         }
-        await pause(Math.max(delayMs, error.retryAfterMs), this.modules.timers, signal);
+        await sleep(this.modules.timers, Math.max(delayMs, error.retryAfterMs), signal);
+        signal.throwIfAborted();
       }
     }
   }
@@ -198,20 +199,4 @@ function isTransient(error: unknown): boolean {
 function withoutQuery(url: string): string {
   const { origin, pathname } = new URL(url);
   return (origin + pathname).slice(0, 500);
-}
-
-/** Resolves after the delay, or rejects when the signal aborts. */
-function pause(delayMs: number, timers: Timers, signal: AbortSignal): Promise<void> {
-  signal.throwIfAborted();
-  return new Promise((resolve, reject) => {
-    const onAbort = () => {
-      cancel();
-      reject(signal.reason as Error);
-    };
-    const cancel = timers.after(delayMs, () => {
-      signal.removeEventListener('abort', onAbort);
-      resolve();
-    });
-    signal.addEventListener('abort', onAbort, { once: true });
-  });
 }

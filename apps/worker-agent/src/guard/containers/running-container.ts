@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { sleep } from '@synod/base';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { pidsSince } from '../../shared/execution/process-family.js';
 import { messageOf } from '../../shared/platform/platform.js';
@@ -7,7 +8,7 @@ import { hasKillInContainer } from '../../shared/resources/memory-kills.js';
 import { wasInterrupted } from './container-interruption.js';
 import { containerOf, descendantsOf, initOf, signalProcess } from '../../shared/containers/container-processes.js';
 import type { ContainerRecord } from '../../shared/containers/container-record.js';
-import { delay, killContainers, removeContainer } from '../../shared/containers/container-removal.js';
+import { killContainers, removeContainer } from '../../shared/containers/container-removal.js';
 import type { CallOptions, CallResult, EngineCall } from '../../shared/containers/engine-call.js';
 import type { ContainerEngine, ContainerState } from '../../shared/containers/engine.js';
 import { ContainerError } from '../../shared/containers/errors.js';
@@ -150,7 +151,7 @@ export class RunningContainer {
       try {
         return await this.modules.engine.state(this.record.name);
       } catch {
-        await delay(ASK_INTERVAL_MS, this.modules.timers);
+        await sleep(this.modules.timers, ASK_INTERVAL_MS);
       }
     }
     return undefined;
@@ -205,7 +206,7 @@ export class RunningContainer {
     while (this.#isStarting()) {
       const init = this.#findInit(pidsSince(pid));
       if (init !== undefined) return this.#started(init);
-      await delay(SEARCH_INTERVAL_MS, this.modules.timers);
+      await sleep(this.modules.timers, SEARCH_INTERVAL_MS);
     }
   }
 
@@ -213,7 +214,7 @@ export class RunningContainer {
   async #askUntilStarted(): Promise<void> {
     const { engine, clock, timers } = this.modules;
     const deadlineMs = clock.monotonicMs() + START_TIMEOUT_MS;
-    await delay(ASK_INTERVAL_MS, timers);
+    await sleep(timers, ASK_INTERVAL_MS);
     while (this.#isStarting()) {
       const state = await engine.state(this.record.name);
       if (!this.#isStarting()) return;
@@ -221,7 +222,7 @@ export class RunningContainer {
       if (clock.monotonicMs() > deadlineMs) {
         throw new ContainerError({ code: 'engineFailed' }, `the container did not start within ${START_TIMEOUT_MS} ms`);
       }
-      await delay(ASK_INTERVAL_MS, timers);
+      await sleep(timers, ASK_INTERVAL_MS);
     }
   }
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { sleep } from '@synod/base';
 import type { Clock, Logger, Timers } from '@synod/base';
 import { requireRoom } from '@synod/storage';
 import { TAIL_BYTES } from '../../shared/reports/attempt-report.js';
@@ -180,7 +181,7 @@ export class OutputFile {
         // Once the job's command has exited, stop waiting for slow clients. Keep the files that they still need, even
         // though the output then exceeds its size limit.
         if (this.#finishing) return;
-        await new Promise<void>((resolve) => this.modules.timers.after(HOLD_CHECK_MS, resolve));
+        await sleep(this.modules.timers, HOLD_CHECK_MS);
       } else {
         await writer.dropOldest();
       }

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { isUtf16, savedSecret } from '@synod/base';
+import { encodingOf, savedSecret } from '@synod/base';
 import type { StartOrder } from '../../shared/protocol/guard-protocol.js';
 import { errnoOf } from '../../shared/platform/platform.js';
 import { GuardError, isShortage } from '../../shared/platform/errors.js';
@@ -46,7 +46,7 @@ async function readSecret(path: string): Promise<string> {
   if (!found.isFile()) throw unusable('is not a file');
   if (found.size > MAX_SECRET_BYTES) throw unusable(`is larger than ${MAX_SECRET_BYTES} bytes`);
   const bytes = await readFile(path).catch(failed);
-  if (isUtf16(bytes)) throw unusable('is saved as UTF-16: save it as UTF-8');
+  if (encodingOf(bytes) !== 'utf-8') throw unusable('is saved as UTF-16: save it as UTF-8');
   if (bytes.includes(0) || !isUtf8(bytes)) throw unusable('is not text: keep it in base64');
   const value = savedSecret(bytes.toString()).replace(/\r?\n$/, '');
   if (value === '') throw unusable('is empty');

@@ -1,3 +1,4 @@
+import { sleep } from '@synod/base';
 import type { Logger, Timers } from '@synod/base';
 import { messageOf } from '../platform/platform.js';
 import { allPids } from '../platform/process-table.js';
@@ -13,10 +14,6 @@ export interface RemovalModules {
   readonly env: NodeJS.ProcessEnv;
   readonly timers: Timers;
   readonly log: Logger;
-}
-
-export function delay(delayMs: number, timers: Timers): Promise<void> {
-  return new Promise((resolve) => timers.after(delayMs, resolve));
 }
 
 /**
@@ -43,6 +40,6 @@ export async function removeContainer(record: ContainerRecord, modules: RemovalM
         modules.log.warn(fields, 'the engine has not removed a container: its attempt ends when it does');
       }
     }
-    await delay(RETRY_MS, modules.timers);
+    await sleep(modules.timers, RETRY_MS);
   }
 }

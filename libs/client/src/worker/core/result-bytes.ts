@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import { placeInHandler, valueChanged, warnOfField, type Problem } from '../../values/field-warnings.js';
 import { isObject } from '../../values/plain.js';
-import { isWellFormed, unlessThrown } from '../../values/text-of.js';
+import { unlessThrown } from '../../values/text-of.js';
 import { outputText } from '../../values/write-json.js';
 
 /** Matches the start of every JSON text, and spares most other strings the attempt to parse them. */
@@ -39,6 +39,6 @@ export function resultBytes(result: unknown, handlerName: string): Uint8Array | 
   if (typeof result !== 'string') return Buffer.from(outputText(result, place));
   const parsed = JSON_START.test(result) ? unlessThrown((): unknown => JSON.parse(result)) : undefined;
   if (parsed !== undefined) warnOfField(place, [], isObject(parsed) ? READ_AS_OBJECT : READ_AS_SCALAR);
-  if (!isWellFormed(result)) warnOfField(place, [], NOT_UNICODE);
+  if (!result.isWellFormed()) warnOfField(place, [], NOT_UNICODE);
   return Buffer.from(result);
 }

@@ -26,7 +26,6 @@ import { detachLargePayloads } from '../../stored-values/large-payloads.js';
 import { detachSurplus } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { isObject } from '../../values/plain.js';
-import { isWellFormed } from '../../values/text-of.js';
 import { sizeProblem } from '../stored-values/too-large.js';
 import { isSignalName } from './entry-names.js';
 import { CallFailed, DurableStepError, SignalRejected, SignalTimedOut, type CallOutcome } from './errors.js';
@@ -123,7 +122,7 @@ function isListOf(list: unknown, maxLength: number, isItem: (item: unknown) => b
 export function signalWaitOf(name: string, options: SignalWaitOptions = {}): WireSignalWaitInput {
   checkOptionNames(`the wait "${name}"`, options, ['timeoutMs', 'prompt']);
   const { timeoutMs, prompt = '' } = options;
-  if (typeof prompt !== 'string' || prompt.length > PROMPT_MAX_CHARACTERS || !isWellFormed(prompt)) {
+  if (typeof prompt !== 'string' || prompt.length > PROMPT_MAX_CHARACTERS || !prompt.isWellFormed()) {
     throw new DurableStepError(`the prompt of "${name}" must be a text of at most ${PROMPT_MAX_CHARACTERS} characters`);
   }
   if (timeoutMs === undefined) return { prompt };

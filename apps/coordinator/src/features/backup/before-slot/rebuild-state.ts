@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { NOOP } from '@synod/consensus';
@@ -49,7 +50,7 @@ export async function rebuildStateBefore(
     if (entry === undefined && slot <= log.trimmedThroughSlot) throw noStateBefore(beforeSlot, checkpointSlot);
     if (entry === undefined) skippedSlots.push(slot);
     state.apply(slot, entry ?? NOOP);
-    if (slot % ENTRIES_PER_PAUSE === 0) await Promise.all([history.written(), new Promise(setImmediate)]);
+    if (slot % ENTRIES_PER_PAUSE === 0) await Promise.all([history.written(), nextTurn()]);
   }
   await history.written();
   return { state, skippedSlots };

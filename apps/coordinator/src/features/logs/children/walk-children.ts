@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ShownJob } from '@synod/contracts';
 import { graphOf, hasEntries, stagesOf, stepsOf } from '@synod/jobs';
 import type { AttemptRecord, JobRecord } from '@synod/jobs';
@@ -65,7 +66,7 @@ export function walkChildren(
       if (child.job.parts?.size && mayHaveRun(child.job)) yield* childrenOf(child);
       else yield child;
       lookups += 1;
-      if (lookups % CHILDREN_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+      if (lookups % CHILDREN_PER_TURN === 0) await nextTurn();
     }
   }
   return childrenOf({ path: [], sizes: [], name: '', job: outermost });

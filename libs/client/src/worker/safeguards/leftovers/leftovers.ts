@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { sleep } from '@synod/base';
 import type { Clock, Timers } from '@synod/base';
 import type { WireAttemptEndInput } from '@synod/wire';
 import { currentAttempt } from '../../core/attempt-scope.js';
@@ -59,7 +60,7 @@ export class Leftovers implements Safeguard, SubprocessListener {
     while (!this.isWorkerGivingUp()) {
       // The last check follows a further wait, in which Node learns of exits that a blocked event loop has missed.
       const isLastCheck = this.time.monotonicMs() >= untilMs;
-      await new Promise<void>((resolve) => this.time.after(CHECK_INTERVAL_MS, resolve));
+      await sleep(this.time, CHECK_INTERVAL_MS);
       const child = this.leftoverOf(attempt);
       if (child === undefined) return;
       if (isLastCheck) return warnOfLeftover(attempt, child.spawnfile);

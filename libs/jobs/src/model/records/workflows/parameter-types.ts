@@ -12,8 +12,6 @@ export const MAX_PARAMETERS_BYTES = 64 * 1024;
 
 /** How many allowed values an error message lists. */
 const MAX_SHOWN_CHOICES = 20;
-/** Matches half of a surrogate pair, which UTF-8 can't encode. */
-const LONE_SURROGATE = /\p{Surrogate}/u;
 const DAYS_OF_MONTHS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 export const DATE_FORM = 'a day of the calendar, such as 2026-12-20';
@@ -42,7 +40,7 @@ export function typeProblem(type: ParameterType, value: string): string | undefi
     return `has ${bytes} bytes; at most ${MAX_PARAMETER_BYTES} are allowed: keep large data in a store and pass its address`;
   }
   if (value.includes('\0')) return 'contains a NUL byte, which no variable can hold: remove it';
-  if (LONE_SURROGATE.test(value)) return 'is not valid Unicode: encode binary data, for example as base64';
+  if (!value.isWellFormed()) return 'is not valid Unicode: encode binary data, for example as base64';
   return TYPES[type].accepts(value) ? undefined : `must be ${TYPES[type].form}, not ${quoted(value)}`;
 }
 
