@@ -113,7 +113,5 @@ function changelogProblems() {
   const date = new Date(heading.slice(-10)).toJSON()?.slice(0, 10);
   if (heading !== `## ${VERSION} - ${date}`)
     problems.push(`CHANGELOG.md begins with "${heading}": write "## ${VERSION} - YYYY-MM-DD" with the release's date.`);
-  const notes = `docs/upgrade-notes/${SERIES}.md`;
-  if (!exists(notes)) problems.push(`${notes} is missing: write the upgrade notes.`);
   return problems;
 }

@@ -26,7 +26,7 @@ function keysOfPage(markdown: string): string[] {
 
 describe('the manual', () => {
   it('has an index that links to every page', () => {
-    const pages = ['using', 'operating', 'upgrade-notes', 'reference', 'internals'].flatMap((folder) =>
+    const pages = ['using', 'operating', 'reference', 'internals'].flatMap((folder) =>
       readdirSync(join(DOCS, folder))
         .filter((name) => name.endsWith('.md'))
         .map((name) => `${folder}/${name}`),

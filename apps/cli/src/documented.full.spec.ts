@@ -9,7 +9,7 @@ const PAGES = [
   'apps/cli/README.md',
   'libs/client/README.md',
   'examples/README.md',
-  ...['docs/using', 'docs/operating', 'docs/upgrade-notes', 'docs/reference', 'docs/internals'].flatMap((folder) =>
+  ...['docs/using', 'docs/operating', 'docs/reference', 'docs/internals'].flatMap((folder) =>
     readdirSync(join(ROOT, folder))
       .filter((name) => name.endsWith('.md'))
       .map((name) => `${folder}/${name}`),

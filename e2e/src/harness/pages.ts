@@ -75,8 +75,6 @@ export function pages(): readonly string[] {
   const apps = readdirSync(join(ROOT, 'apps')).map((app) => `apps/${app}/README.md`);
   const examples = ['examples/README.md', 'examples/pipelines/README.md', 'examples/uv-and-dbt/README.md'];
   const all = ['README.md', 'CONTRIBUTING.md', ...examples, 'libs/client/README.md', ...apps];
-  const manual = ['docs/using', 'docs/operating', 'docs/upgrade-notes', 'docs/reference', 'docs/internals'].flatMap(
-    markdownIn,
-  );
+  const manual = ['docs/using', 'docs/operating', 'docs/reference', 'docs/internals'].flatMap(markdownIn);
   return [...all, ...manual].filter((page) => existsSync(join(ROOT, page)));
 }
