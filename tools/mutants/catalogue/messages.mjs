@@ -1,6 +1,6 @@
 // Deliberate bugs in messages and restarts (pitfall P33).
 import { edit, mutant } from '../mutant.mjs';
-import { DURABLE_STEPS, FUZZER, tests } from '../places.mjs';
+import { DURABLE_STEPS, FUZZER, tests, testsNamed } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const RECEIVE = jobs('features/durable-steps/messages/receive-messages.ts');
@@ -39,6 +39,22 @@ export const MESSAGE_MUTANTS = [
     quietBecause: 'no message comes twice',
     edits: [edit(RETURN, 'if (!predatesFinalReturns(state, job)) return false;', '')],
     dies: [FUZZER],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-old-log-replays-new-returns',
+    title: 'a log of feature level 14 is replayed with the later rule for unread messages',
+    quietBecause: 'no old log is replayed',
+    edits: [edit(PASS_ON, 'featureLevel < FINAL_RETURNS_LEVEL || ', '')],
+    dies: [testsNamed('libs/jobs', 'levels-14-15', 'recorded-log.spec')],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-raise-forgets-old-jobs',
+    title: 'the raise from feature level 14 gives the jobs that exist the later rule for unread messages',
+    quietBecause: 'no old log is replayed',
+    edits: [edit(jobs('features/feature-levels/set-feature-level.ts'), 'state.lastSlotOfLevel14 = entry.slot;', ';')],
+    dies: [testsNamed('libs/jobs', 'levels-13-14', 'recorded-log.spec')],
     quiet,
   }),
   mutant({
