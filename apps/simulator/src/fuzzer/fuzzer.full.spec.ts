@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import { parseArguments } from './arguments.js';
 import { drain } from './checks/drain.js';
 import { Cluster } from './cluster/cluster.js';
@@ -16,7 +17,7 @@ function step(slot: number, type: string, input: object): Step {
   return { slot, atMs: START_MS, actions: [{ type, input }] };
 }
 
-const RAISE_LEVEL = step(1, 'setFeatureLevel', { command: { type: 'setFeatureLevel', level: 13 } });
+const RAISE_LEVEL = step(1, 'setFeatureLevel', { command: { type: 'setFeatureLevel', level: MIN_SERVING_LEVEL } });
 
 function submission(slot: number, fields: object): Step {
   return step(slot, 'submitJob', { request: { spec: { exec: { command: 'true' }, ...fields } } });
@@ -41,8 +42,15 @@ it.each([
 
 it('a request that the coordinator rejects never reaches the log', async () => {
   const cluster = new Cluster({});
-  const [refusal] = await runStep(cluster, submission(1, { onDuplicate: 'DUPLICATE_POLICY_REPLACE' }));
+  await runStep(cluster, RAISE_LEVEL);
+  const [refusal] = await runStep(cluster, submission(2, { onDuplicate: 'DUPLICATE_POLICY_REPLACE' }));
   expect(refusal).toMatchObject({ facts: { code: 'invalidRequest' } });
+  expect(cluster.machine.appliedSlot).toBe(1);
+});
+
+it('no request reaches the log before the level at which a coordinator serves', async () => {
+  const cluster = new Cluster({});
+  await runStep(cluster, submission(1, {}));
   expect(cluster.machine.appliedSlot).toBe(0);
 });
 
@@ -57,7 +65,8 @@ it('draining runs a delayed job in a paused queue', async () => {
 
 it('draining reports a job that is never offered to the planner', async () => {
   const cluster = new Cluster({});
-  await runStep(cluster, submission(1, {}));
+  await runStep(cluster, RAISE_LEVEL);
+  await runStep(cluster, submission(2, {}));
   jest.spyOn(cluster.machine, 'readyClasses').mockImplementation(() => [].values());
   await expect(drain(cluster)).rejects.toMatchObject({ invariant: 'no job is stuck after draining' });
 });

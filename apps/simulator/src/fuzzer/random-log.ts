@@ -1,4 +1,4 @@
-import { FEATURE_LEVELS } from '@synod/jobs';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { JobId, JobsOptions } from '@synod/jobs';
 import { weightOf } from './actions/action-type.js';
 import { ACTION_TYPES } from './actions/index.js';
@@ -127,7 +127,7 @@ class RandomLog {
     const { dice, cluster } = this;
     const command = {
       type: 'setFeatureLevel',
-      level: drawFirstLevel(dice, this.hasPipelines, cluster.maxFeatureLevel),
+      level: dice.chance(0.75) ? cluster.maxFeatureLevel : MIN_SERVING_LEVEL,
     };
     await this.runStep({ atMs: this.nowMs }, [{ type: 'setFeatureLevel', input: { command } }]);
     let repaired: readonly Action[] = [];
@@ -170,13 +170,6 @@ class RandomLog {
     if (dice.chance(dice.habit('long pauses', [0.002, 0.02]))) return dice.pick([15_000, 70_000, 600_000, 80_000_000]);
     return dice.chance(0.15) ? dice.pick([150, 1_000]) : dice.integer(0, 20);
   }
-}
-
-/** Most logs start at the highest level that they may reach, and most others one level below. */
-function drawFirstLevel(dice: Dice, hasPipelines: boolean, maxLevel: number): number {
-  if (dice.chance(0.75)) return maxLevel;
-  if (hasPipelines || dice.chance(0.6)) return maxLevel - 1;
-  return dice.pick(FEATURE_LEVELS.filter(({ level }) => level <= maxLevel)).level;
 }
 
 /** Draws limits so small that slices end, and pools overflow, with a few jobs. */

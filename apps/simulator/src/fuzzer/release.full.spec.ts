@@ -1,4 +1,4 @@
-import { createJobsStateMachine } from '@synod/jobs';
+import { createJobsStateMachine, MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { JobsStateMachine } from '@synod/jobs';
 import { LAST_RELEASE } from '@synod/testkit';
 import { runRandomLog } from './random-log.js';
@@ -21,8 +21,12 @@ function hasRelease(): boolean {
 }
 
 const SUBMISSION = { type: 'submitJob', input: { request: { spec: { exec: { command: 'true' } } } } };
+const RAISE_LEVEL = {
+  type: 'setFeatureLevel',
+  input: { command: { type: 'setFeatureLevel', level: MIN_SERVING_LEVEL } },
+};
 const ACTIONS = [
-  { type: 'setFeatureLevel', input: { command: { type: 'setFeatureLevel', level: 13 } } },
+  RAISE_LEVEL,
   SUBMISSION,
   { type: 'changeMembers', input: { members: { version: 1, members: [] } } },
   { type: 'resetTime', input: { command: { type: 'resetTime' } } },
@@ -58,7 +62,7 @@ const original = Object.create(null, Object.getOwnPropertyDescriptors(current)) 
     });
     const fault = { kind: 'an entry has the same result as in the release', detail: '' };
     const { script } = await shrink({ script: SCRIPT, fault }, runAndCheckLastStep);
-    expect(script.steps.flatMap(({ actions }) => actions)).toEqual([SUBMISSION]);
+    expect(script.steps.flatMap(({ actions }) => actions)).toEqual([RAISE_LEVEL, SUBMISSION]);
     expect(await runScript(JSON.parse(JSON.stringify(script)) as Script)).toMatchObject({ kind: fault.kind });
   });
 

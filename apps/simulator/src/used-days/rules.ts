@@ -27,7 +27,6 @@ export const USED_DAYS_MUST_REACH = {
 
 /** Further situations, for which only the fuzzer does enough. */
 export const USED_DAYS_RARE_SITUATIONS = {
-  'usedDay fromLevel13': 'a run succeeded that had used a day from before feature level 14',
   runCurrentAgain: 'an outdated run was current again, because a rerun was cancelled before any work began',
   runKeptOlderStep: 'a retried run succeeded with a step that had read a day before its rerun',
   runSucceededWithMark: 'a run with waits succeeded after a step was marked as succeeded',

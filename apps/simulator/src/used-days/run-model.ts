@@ -1,4 +1,4 @@
-import { OUTDATED_RUNS_LEVEL, RUN_WAITS_LEVEL, stepsOf, UNMET_WAITS_LEVEL } from '@synod/jobs';
+import { stepsOf } from '@synod/jobs';
 import type { JobEvent, JobRecord, JobState, Step } from '@synod/jobs';
 import { Violation } from '../common/violation.js';
 import type { Day, Outcome, Reading } from './day.js';
@@ -24,15 +24,12 @@ export class RunModel {
   private readonly steps = new Map<string, { readonly run: Run; readonly name: string }>();
   private readonly finished = new Set<Run>();
   private readonly repairs = new RepairChecker();
-  /** The feature level before the current entry. */
-  private level = 0;
 
   constructor(private readonly count: CountSituation) {}
 
   learn(entry: ObservedEntry): void {
     this.noteSignals(entry);
     for (const event of entry.events) this.follow(event, entry);
-    this.level = entry.view.featureLevel;
   }
 
   /** Whether a day for which the run has waited no longer stands as succeeded, and so may hold its steps back. */
@@ -82,7 +79,7 @@ export class RunModel {
   private addRun({ jobId, firing }: Submitted, entry: ObservedEntry): void {
     const record = recordOf(entry, jobId);
     if (firing?.date === undefined || record === undefined) return;
-    const run = new Run(jobId, firing, stepsOf(record.spec), this.level);
+    const run = new Run(jobId, firing, stepsOf(record.spec));
     this.runs.set(jobId, run);
     const day = this.days.get(firing.scheduleId, firing.date);
     const isCopy = !entry.events.some((event) => event.type === 'scheduleDecided' && event.decision.jobId === jobId);
@@ -137,8 +134,7 @@ export class RunModel {
   private passWait(run: Run, step: Step, unmet: NonNullable<EndedWait['unmet']>): void {
     const awaited = run.awaitedBy(step);
     if (awaited === undefined) return;
-    const isCovered = this.level >= UNMET_WAITS_LEVEL;
-    const wait = { ...awaited, firstDates: new Set<string>(), isCovered, isRead: false, unmet };
+    const wait = { ...awaited, firstDates: new Set<string>(), isRead: false, unmet };
     const readings = this.read(run, step.name, wait);
     run.waits.set(step.name, { ...wait, firstReadings: readings, lastReadings: readings });
   }
@@ -159,7 +155,7 @@ export class RunModel {
       if (!before.has(name)) continue;
       const now = this.read(run, name, wait);
       const broken = now.find(holdsBack);
-      if (broken !== undefined && wait.isCovered && !isExempt) {
+      if (broken !== undefined && !isExempt) {
         throw new Violation(RULES.gate, `step ${step.name} of ${run.jobId} is behind ${broken.day.toString()}`);
       }
       if (wait.firstReadings.some(({ day, changes, wentWithout }) => !wentWithout && day.changes > changes)) {
@@ -192,17 +188,16 @@ export class RunModel {
     if (awaited === undefined) return;
     const { scheduleId, dates } = awaited;
     this.repairs.checkEndOfWait(run, step.name);
-    const isCovered = this.level >= OUTDATED_RUNS_LEVEL;
     const open = dates
       .map((date) => this.days.get(scheduleId, date))
-      .filter((day) => !day.hasSucceeded || (isCovered && this.days.lacksTimes(day)));
+      .filter((day) => !day.hasSucceeded || this.days.lacksTimes(day));
     const firstDays = run.isOverridden(step.name) ? [] : open;
     const isOwn = scheduleId === run.firing?.scheduleId;
     const early = firstDays.find((day) => !day.isUncertain && (!isOwn || day.changes + day.unfinished.size > 0));
     if (early !== undefined) {
       throw new Violation(RULES.waitEnds, `step ${step.name} of ${run.jobId} waited for ${early.toString()}`);
     }
-    const wait = { ...awaited, firstDates: new Set(firstDays.map(({ date }) => date)), isCovered, isRead: false };
+    const wait = { ...awaited, firstDates: new Set(firstDays.map(({ date }) => date)), isRead: false };
     const readings = this.read(run, step.name, wait);
     run.waits.set(step.name, { ...wait, firstReadings: readings, lastReadings: readings });
   }
@@ -224,8 +219,7 @@ export class RunModel {
     const { origin, nominalMs } = run.firing;
     // Such a run may be older than the mark that says that it doesn't count.
     const isOnRequest = origin === 'trigger' || origin === 'webhook';
-    const mayBeForNoTime = isOnRequest && day.hasDoubtfulTimes;
-    day.isUncertain ||= mayBeForNoTime || run.level < RUN_WAITS_LEVEL;
+    day.isUncertain ||= isOnRequest && day.hasDoubtfulTimes;
     day.record(nominalMs, outcome);
   }
 
@@ -233,7 +227,6 @@ export class RunModel {
     const succeeded = state === 'succeeded';
     const waits = succeeded ? [...run.waits] : [];
     const readings = waits.flatMap(([name, wait]) => {
-      if (!wait.isCovered) return [];
       const kept = run.keptReadings(name);
       // A run with no step behind a wait still vouches for the wait's days.
       return kept.length > 0 ? kept : wait.lastReadings;

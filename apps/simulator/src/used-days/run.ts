@@ -8,8 +8,6 @@ export interface EndedWait {
   readonly dates: readonly string[];
   /** The dates for which the wait went on as the first. */
   readonly firstDates: ReadonlySet<string>;
-  /** False if the wait may have ended below feature level 14, and so makes no run outdated. */
-  readonly isCovered: boolean;
   /** What stood when the first step behind the wait was created, or until then when the wait ended. */
   firstReadings: readonly Reading[];
   /** The awaited days as they were when the latest step behind the wait was created, or else when the wait ended. */
@@ -50,8 +48,6 @@ export class Run {
     /** Undefined once a duplicate with the same unique key has replaced the run. */
     public firing: Firing | undefined,
     public steps: readonly Step[],
-    /** The feature level before the entry that created the run. */
-    readonly level: number,
   ) {}
 
   /** Returns the days that a step waits for, or undefined if it is no wait for a schedule. */

@@ -1,4 +1,3 @@
-import { OUTDATED_RUNS_LEVEL } from '@synod/jobs';
 import type { JobEvent, JobRecord, JobsView } from '@synod/jobs';
 import { Violation } from '../common/violation.js';
 import type { Day, Outcome } from './day.js';
@@ -92,8 +91,6 @@ export class UsedDaysChecker {
     if (used.length === 0) return;
     if (used.some(({ day }) => day.hasSeveralTimes)) this.count('usedDay severalTimes');
     if ([...run.waits.values()].some(({ dates }) => dates.length > 1)) this.count('usedDay range');
-    const sources = used.flatMap(({ day }) => day.standing).map(({ jobId }) => this.model.runs.get(jobId));
-    if (sources.some((source) => source && source.level < OUTDATED_RUNS_LEVEL)) this.count('usedDay fromLevel13');
     if (run.wasRetried && used.some(({ day, changes }) => day.changes > changes)) this.count('runKeptOlderStep');
     if (run.marked.size > 0) this.count('runSucceededWithMark');
   }

@@ -1,3 +1,4 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { COORDINATORS } from '../world.js';
 import { commandAction } from './action-type.js';
@@ -13,12 +14,12 @@ export const LEADER_ACTIONS: ActionTypes = {
     () => ({ type: 'advanceTime' }),
   ),
 
-  // An upgrade may skip levels, and a delayed command may name a level that the cluster has passed.
+  // A delayed command may name a level that the cluster has passed.
   setFeatureLevel: commandAction(
     ({ view, maxFeatureLevel }) => 0.05 + 0.6 * Math.sqrt(maxFeatureLevel - view.featureLevel),
-    ({ dice, view, maxFeatureLevel }) => ({
+    ({ dice, maxFeatureLevel }) => ({
       type: 'setFeatureLevel',
-      level: Math.max(1, Math.min(maxFeatureLevel, view.featureLevel + dice.pick([-1, 1, 1, 3, 10]))),
+      level: dice.chance(0.2) ? MIN_SERVING_LEVEL : maxFeatureLevel,
     }),
   ),
 

@@ -1,5 +1,5 @@
 import { jobSpecToWire } from '@synod/contracts';
-import { STORED_MESSAGES_LEVEL, withStoredData } from '@synod/jobs';
+import { withStoredData } from '@synod/jobs';
 import type { JobRecord, SendMessage } from '@synod/jobs';
 import { proposalFor, SUCCESS } from '../cluster/assignments.js';
 import type { Cluster } from '../cluster/cluster.js';
@@ -66,7 +66,6 @@ export const MESSAGE_ACTIONS: ActionTypes = {
 
 /** Sends messages as a coordinator with a value store does. One of the world's values stands for the stored data. */
 async function fillMailbox(cluster: Cluster, { jobId, burstId }: Burst): Promise<void> {
-  if (cluster.machine.featureLevel < STORED_MESSAGES_LEVEL) return;
   for (let index = 0; index < BURST_MESSAGES; index += 1) {
     const data = JSON.stringify(`${burstId}-${index}`.padEnd(BURST_DATA_BYTES));
     const message: SendMessage = { type: 'sendMessage', jobId, topic: 'bulk', data, idempotencyKey: '' };

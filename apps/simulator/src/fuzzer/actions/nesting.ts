@@ -1,5 +1,5 @@
 import { jobSpecToWire } from '@synod/contracts';
-import { isNested, NESTED_WORKFLOWS_LEVEL, stepsOf } from '@synod/jobs';
+import { isNested, stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { stepName } from '../drawing/field-hints.js';
 import { drawApprovals, drawNestedWorkflow } from '../drawing/nested-specs.js';
@@ -71,16 +71,14 @@ function awaitsApproval({ waitReason, spec: { task, queue } }: JobRecord): boole
 }
 
 /** One such run at a time is enough. */
-function weightOfApprovals({ dice, view, jobs }: Situation): number {
-  if (view.featureLevel < NESTED_WORKFLOWS_LEVEL || jobs.some(awaitsApproval)) return 0.02;
+function weightOfApprovals({ dice, jobs }: Situation): number {
+  if (jobs.some(awaitsApproval)) return 0.02;
   return dice.habit('approvals', [0, 10, 10]);
 }
 
 /** Nested workflows fill the small world quickly, so some logs have none of these. */
 function weightOfSubmission(situation: Situation): number {
-  const { dice, view } = situation;
-  if (view.featureLevel < NESTED_WORKFLOWS_LEVEL) return 0.02;
-  return dice.habit('nested workflows', [0, 3, 20]) * (hasRoom(situation) ? 1 : 0.03);
+  return situation.dice.habit('nested workflows', [0, 3, 20]) * (hasRoom(situation) ? 1 : 0.03);
 }
 
 function isFinishedWithNesting(job: JobRecord): boolean {

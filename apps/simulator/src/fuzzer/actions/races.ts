@@ -1,5 +1,4 @@
 // Handlers that start calls and select. Single random actions seldom add up to a race, so these follow a job's journal.
-import { JOURNALS_V3_LEVEL } from '@synod/jobs';
 import type { AttemptEnd, JobRecord, JournalEntry } from '@synod/jobs';
 import { proposalFor, SUCCESS } from '../cluster/assignments.js';
 import type { Cluster } from '../cluster/cluster.js';
@@ -87,8 +86,8 @@ export const RACE_ACTIONS: ActionTypes = {
 };
 
 /** Races keep their jobs busy, so half of the logs have none of these actions. */
-function habitOf({ dice, view }: Situation): number {
-  return view.featureLevel < JOURNALS_V3_LEVEL ? 0 : dice.habit('races', [0, 0, 1, 4]);
+function habitOf({ dice }: Situation): number {
+  return dice.habit('races', [0, 0, 1, 4]);
 }
 
 function weightFor(suits: (job: JobRecord) => boolean, weight: number): Weight {

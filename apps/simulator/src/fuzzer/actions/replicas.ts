@@ -1,4 +1,4 @@
-import { CLIENT_SESSION_WINDOW, MEMBERS_CHANGE_LEVEL, RECOVERY_HOLD_LEVEL } from '@synod/jobs';
+import { CLIENT_SESSION_WINDOW } from '@synod/jobs';
 import type { AssignedJob, Omission } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { COORDINATORS, SCHEDULES } from '../world.js';
@@ -36,7 +36,7 @@ export const REPLICA_ACTIONS: ActionTypes = {
 
   // The state machine ignores a membership whose version is not the next one.
   changeMembers: action({
-    weight: ({ view }) => (view.featureLevel >= MEMBERS_CHANGE_LEVEL ? 0.2 : 0),
+    weight: 0.2,
     draw: ({ dice, view }) => ({
       members: {
         version: (view.members?.version ?? 0) + dice.pick([0, 1, 1, 1]),
@@ -47,7 +47,7 @@ export const REPLICA_ACTIONS: ActionTypes = {
   }),
 
   restoreBackup: action({
-    weight: ({ view }) => (view.featureLevel >= MEMBERS_CHANGE_LEVEL ? 0.04 : 0),
+    weight: 0.04,
     draw: ({ dice }) => ({ isHeld: dice.chance(0.8) }),
     async run(cluster, { isHeld }) {
       await cluster.endGroup();
@@ -56,9 +56,8 @@ export const REPLICA_ACTIONS: ActionTypes = {
     },
   }),
 
-  // A recovery raises the feature level, so it would cut short the logs at older levels.
   recoverBeforeSlot: action({
-    weight: ({ view }) => (view.featureLevel >= RECOVERY_HOLD_LEVEL ? 0.04 : 0),
+    weight: 0.04,
     draw: someOmission,
     async run(cluster, omission) {
       await cluster.endGroup();

@@ -1,4 +1,3 @@
-import { SSO_USERS_LEVEL } from '@synod/jobs';
 import type { SignIn, SsoRule, SsoUsers } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { QUEUES, TOKENS } from '../world.js';
@@ -67,8 +66,8 @@ export const SSO_ACTIONS: ActionTypes = {
   })),
 };
 
-function someUsers({ dice, view }: Situation): { readonly for?: SsoUsers } {
-  if (view.featureLevel < SSO_USERS_LEVEL || dice.chance(0.2)) return {};
+function someUsers({ dice }: Situation): { readonly for?: SsoUsers } {
+  if (dice.chance(0.2)) return {};
   return { for: dice.pick<SsoUsers>(['people', 'programs']) };
 }
 
@@ -81,5 +80,5 @@ function someSignIn({ dice, view }: Situation): SignIn {
     subject: dice.pick(SUBJECTS),
     ruleId: dice.pick([1, ...ruleIds]),
   };
-  return view.featureLevel >= SSO_USERS_LEVEL && dice.chance(0.4) ? { ...signIn, hadUnknownClaim: true } : signIn;
+  return dice.chance(0.4) ? { ...signIn, hadUnknownClaim: true } : signIn;
 }

@@ -1,4 +1,4 @@
-import { chargedBytesOf, ENCRYPTED_VALUES_LEVEL, parseObjectName, SHARED_OBJECTS_LEVEL } from '@synod/jobs';
+import { chargedBytesOf, parseObjectName } from '@synod/jobs';
 import type { SetValueStore, StoreTraces } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { QUEUES, VALUES } from '../world.js';
@@ -41,13 +41,13 @@ export const VALUE_ACTIONS: ActionTypes = {
         sha256,
         ...(queue && { queue }),
         ...(replaces && { replaces }),
-        ...(cluster.machine.featureLevel >= ENCRYPTED_VALUES_LEVEL && { encryptionKey }),
+        encryptionKey,
       });
     },
   }),
 
   uploadValues: action({
-    weight: ({ view }) => (view.values.store() !== undefined && view.featureLevel >= SHARED_OBJECTS_LEVEL ? 1 : 0),
+    weight: ({ view }) => (view.values.store() !== undefined ? 1 : 0),
     draw: ({ dice }) => ({
       values: [dice.pick(VALUES), ...dice.subset(VALUES)],
       isRepair: dice.chance(0.3),

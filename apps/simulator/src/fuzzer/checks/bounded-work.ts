@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { BUDGET_SHARES, DEFAULT_JOBS_OPTIONS, ENTRY_BUDGET_LEVEL, parseJobId } from '@synod/jobs';
+import { BUDGET_SHARES, DEFAULT_JOBS_OPTIONS, parseJobId } from '@synod/jobs';
 import type { Command, JobId, JobRecord } from '@synod/jobs';
 import type { CheckedEntry } from './entry-checks.js';
 
@@ -11,8 +11,7 @@ const JOBS_PER_NAMED_JOB = 4;
  * knows none of the state machine's loops.
  */
 export function checkBoundedWork(entry: CheckedEntry): void {
-  const { commands, options, levelBefore, usedJobIds } = entry;
-  if (levelBefore < ENTRY_BUDGET_LEVEL) return;
+  const { commands, options, usedJobIds } = entry;
   const budget = BUDGET_SHARES * (options.maxJobsPerSlice ?? DEFAULT_JOBS_OPTIONS.maxJobsPerSlice);
   if (usedJobIds.size <= budget) return;
   const named = commands.reduce((sum, { body }) => sum + Math.max(1, countNamedJobs(body)), 0);

@@ -1,12 +1,12 @@
 import { assert } from '@synod/base';
-import { FINAL_JOB_STATES, FULL_CLEAN_UPS_LEVEL } from '@synod/jobs';
+import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobsView } from '@synod/jobs';
 import type { JobChange } from './job-changes.js';
 
 /** Checks that a clean-up keeps its deadline, that the cluster acts at the deadline, and that nothing starts afterwards. */
 export function checkCleanUp({ before, after, wasRetried }: JobChange, view: JobsView): void {
   const cleanUp = after.journal?.cleanUp;
-  if (cleanUp === undefined) return checkNoneIsMissing(before, after, view);
+  if (cleanUp === undefined) return checkNoneIsMissing(before, after);
   const detail = () => `${after.jobId} is ${after.state} with ${JSON.stringify(cleanUp)} at ${view.timeMs}`;
   const earlier = wasRetried ? undefined : before?.journal?.cleanUp;
   const latestMs =
@@ -49,8 +49,8 @@ function awaitsKey(job: JobChange['before']): boolean {
   return job?.waitReason === 'uniqueKey' && (job.attempts.at(-1)?.attempt ?? 0) === job.journal?.cleanUp?.afterAttempt;
 }
 
-function checkNoneIsMissing(before: JobChange['before'], after: JobChange['after'], view: JobsView): void {
-  if (view.featureLevel < FULL_CLEAN_UPS_LEVEL || after.spec.cleanUpTimeoutMs === undefined) return;
+function checkNoneIsMissing(before: JobChange['before'], after: JobChange['after']): void {
+  if (after.spec.cleanUpTimeoutMs === undefined) return;
   const hasJustFailed = before?.state === 'running' && after.state === 'failed' && !after.cancelRequested;
   const hasTimedOut = hasJustFailed && after.attempts.at(-1)?.state === 'timedOut';
   assert(!hasTimedOut, 'a job cleans up after its final timeout', () => after.jobId);

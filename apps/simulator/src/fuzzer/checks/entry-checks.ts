@@ -19,8 +19,6 @@ export interface CheckedEntry extends LogEntry {
   readonly machine: CheckedJobsStateMachine;
   readonly options: Partial<JobsOptions>;
   readonly levelBefore: number;
-  /** The jobs that were submitted up to this slot may restart for an unread message. */
-  readonly lastSlotWithoutFinalReturns: number;
   /** Every job that `machine` has read, created or changed for the entry. */
   readonly usedJobIds: ReadonlySet<JobId>;
   readonly handlerJobs: readonly JobChange[];

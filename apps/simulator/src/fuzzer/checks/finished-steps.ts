@@ -1,5 +1,4 @@
 import { assert } from '@synod/base';
-import { parseJobId } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
 import { isPrefetched } from '../drawing/situation.js';
 import type { CheckedEntry } from './entry-checks.js';
@@ -11,8 +10,6 @@ export function checkFinishedSteps({ before, after, wasRetried }: JobChange, ent
   if (before === undefined || wasRetried || asksToRestart(jobId, entry)) return;
   if (wasGivenBack(before, after)) return;
   const hasRestarted = before.journal?.restarts !== after.journal?.restarts;
-  const isOlderJob = (parseJobId(jobId)?.slot ?? 0) <= entry.lastSlotWithoutFinalReturns;
-  if (hasRestarted && isOlderJob) return;
   const kept = finishedSteps(after);
   assert(
     !hasRestarted && finishedSteps(before).every((name) => kept.includes(name)),

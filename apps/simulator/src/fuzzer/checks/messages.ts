@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { hasUniqueKey, parseJobId } from '@synod/jobs';
+import { hasUniqueKey } from '@synod/jobs';
 import type { JobId, JobRecord, MailboxMessage } from '@synod/jobs';
 import type { CheckedEntry } from './entry-checks.js';
 import type { JobChange, LogEntry } from './job-changes.js';
@@ -29,8 +29,6 @@ export function checkMessages(change: JobChange, entry: CheckedEntry): void {
 /** Checks that a declared consumer has left no message behind that a new job should get. Draining finds endless chains. */
 function checkConsumer({ after, wasRetried }: JobChange, entry: CheckedEntry): void {
   const { jobId, state, cancelRequested, journal } = after;
-  // A job from before level 15 never passes messages on, even if it has become a consumer since.
-  if ((parseJobId(jobId)?.slot ?? 0) <= entry.lastSlotWithoutFinalReturns) return;
   if (!entry.leftKeyFree.has(jobId) || state !== 'succeeded' || wasRetried || cancelRequested || journal?.cleanUp)
     return;
   const hasReceived = receivedBy(after).length > 0;

@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { isEffect, WRITE_IDENTITIES_LEVEL } from '@synod/jobs';
+import { isEffect } from '@synod/jobs';
 import type { CommandReply, WriteTry } from '@synod/jobs';
 import type { LogEntry } from './job-changes.js';
 
@@ -16,11 +16,9 @@ export class WritesModel {
   private readonly writes = new Map<string, KnownWrite>();
 
   /** Throws an `InvariantViolation` if a try has had an effect that it must not have. */
-  check({ commands, isResent, applied }: LogEntry, levelBefore: number): void {
+  check({ commands, isResent, applied }: LogEntry): void {
     for (const [index, { write, principal }] of commands.entries()) {
-      if (write === undefined || isResent[index]) continue;
-      assert(levelBefore >= WRITE_IDENTITIES_LEVEL, 'no command has an identity that older members can’t decode');
-      if (write.idHash === undefined) continue;
+      if (write?.idHash === undefined || isResent[index]) continue;
       this.follow(`${write.idHash} ${principal}`, write, applied.replies[index] as CommandReply);
     }
   }

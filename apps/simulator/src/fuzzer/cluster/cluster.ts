@@ -1,11 +1,9 @@
 import { decodeCommand, encodeCommand } from '@synod/contracts';
 import {
-  ACCESS_LEVEL,
-  ASSIGN_ON_SUBMISSION_LEVEL,
   COMMAND_VERSION,
   createJobsStateMachine,
-  FINAL_RETURNS_LEVEL,
   MAX_FEATURE_LEVEL,
+  MIN_SERVING_LEVEL,
   neededFeatureLevel,
 } from '@synod/jobs';
 import type {
@@ -86,7 +84,6 @@ export class Cluster {
   readonly writes: (Write & { readonly principal: string })[] = [];
   /** The time and the caller of the commands that are proposed now. */
   step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
-  private lastSlotWithoutFinalReturns = 0;
   /** The checks that run after each entry. Undefined skips them. */
   check: typeof checkEntry | undefined = checkEntry;
   /** What an entry or its checks threw. The cluster then applies nothing more. */
@@ -127,19 +124,20 @@ export class Cluster {
     return this.machine.job(jobId) ?? this.history.find(jobId);
   }
 
-  /** A submission that has recalled a job is repeated, as a coordinator of 0.7 does if the job's worker doesn't answer. */
   async propose(command: Command, write?: WriteTry): Promise<CommandReply> {
+    const level = this.machine.featureLevel;
+    // A coordinator only raises the level until it serves. So a shrunk script keeps its first raise.
+    if (level < MIN_SERVING_LEVEL && command.type !== 'setFeatureLevel') {
+      return { type: 'refused', refusal: { code: 'featureLevelTooLow', needed: MIN_SERVING_LEVEL, level } };
+    }
     const needed = neededFeatureLevel(command);
     // A coordinator keeps a command out of the log if a member may be too old to decode it.
     if (needed > this.maxFeatureLevel) {
-      return { type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level: this.machine.featureLevel } };
+      return { type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level } };
     }
     const bytes = encodeCommand(this.envelopeOf(this.withProposedWorker(command), write));
     this.sent = [bytes, ...this.sent.slice(0, KEPT_COMMANDS - 1)];
-    const reply = await this.enqueue(bytes, false);
-    const hasRecalled = reply.type === 'refused' && reply.refusal.code === 'jobStateUnfit';
-    if (!hasRecalled || command.type !== 'submitJobs' || command.skipsRecall) return reply;
-    return this.propose({ ...command, skipsRecall: true }, write);
+    return this.enqueue(bytes, false);
   }
 
   /** Sends an earlier command again, as a coordinator does after a change of leader. 0 is the latest command. */
@@ -200,7 +198,7 @@ export class Cluster {
     if (command.type === 'reportAttempts') return withRefill(machine, command, step.proposedWorker);
     if (command.type !== 'submitJobs' || command.specs.length !== 1) return command;
     const worker = machine.worker(step.proposedWorker);
-    if (worker === undefined || machine.featureLevel < ASSIGN_ON_SUBMISSION_LEVEL) return command;
+    if (worker === undefined) return command;
     return { ...command, proposedWorker: proposalFor(worker, command.specs[0]?.placement) };
   }
 
@@ -219,7 +217,7 @@ export class Cluster {
       traceContext: '',
       origin: this.sessions.next(coordinator),
       body,
-      ...(this.machine.featureLevel >= ACCESS_LEVEL && { caller }),
+      caller,
       ...(write && { write }),
     };
   }
@@ -249,7 +247,6 @@ export class Cluster {
     const slot = machine.appliedSlot + 1;
     const commands = entry.map(decodeCommand);
     const levelBefore = machine.featureLevel;
-    if (levelBefore < FINAL_RETURNS_LEVEL) this.lastSlotWithoutFinalReturns = slot;
     const { applied, jobIds: usedJobIds, commandEnds } = machine.measureWork(slot, commands);
     this.released?.apply(entry, applied);
     const twin = this.twin.machine;
@@ -262,7 +259,7 @@ export class Cluster {
     this.history.applied(applied, machine);
     this.reservedKeys.check({ commands, isResent, applied }, commandEnds);
     this.idempotencyKeys.check({ commands, isResent, applied }, commandEnds, levelBefore);
-    this.writesModel.check({ commands, isResent, applied }, levelBefore);
+    this.writesModel.check({ commands, isResent, applied });
     this.approvals.checkSignals({ commands, isResent, applied }, levelBefore);
     this.check?.({
       machine,
@@ -271,7 +268,6 @@ export class Cluster {
       isResent,
       applied,
       levelBefore,
-      lastSlotWithoutFinalReturns: this.lastSlotWithoutFinalReturns,
       usedJobIds,
       handlerJobs,
       leftKeyFree: this.reservedKeys.leftKeyFree,

@@ -1,4 +1,4 @@
-/** Fields that are declared in a place where no valid request can have them, because they share a declaration. */
+/** Fields that no valid request can have, mostly because several places share a declaration. */
 const UNREACHABLE_FIELDS: ReadonlySet<string> = new Set([
   // A worker reports a snooze as a failure, and the state machine decides.
   'reportAttempts.reports.end.outcome.snoozed',
@@ -6,6 +6,8 @@ const UNREACHABLE_FIELDS: ReadonlySet<string> = new Set([
   'submitJobs.specs.onFailure.alias',
   // Only the steps of a workflow can wait.
   'submitJobs.specs.task.wait',
+  // Only the logs of 0.7 have this field.
+  'submitJobs.skipsRecall',
 ]);
 
 /** What lies below this field is not drawn, but copied from the state. The commands that write journals have their own fields. */

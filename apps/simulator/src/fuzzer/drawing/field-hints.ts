@@ -1,4 +1,4 @@
-import { ALERTS, DEFINITION_KINDS, JOURNALS_V3_LEVEL, NESTED_WORKFLOWS_LEVEL, utcDateAt } from '@synod/jobs';
+import { ALERTS, DEFINITION_KINDS, utcDateAt } from '@synod/jobs';
 import { NESTING_MAX_LEVELS } from '@synod/wire';
 import {
   ALIASES,
@@ -73,12 +73,9 @@ function weightOfWorkflow(place: Place): number {
   const rarely = 0.005;
   if (isOnFailure(place) || isCalled(place)) return rarely;
   if (!isInStep(place)) return 1.5;
-  const mayNest = place.view.featureLevel >= NESTED_WORKFLOWS_LEVEL && nestingLevelOf(place) < NESTING_MAX_LEVELS;
+  const mayNest = nestingLevelOf(place) < NESTING_MAX_LEVELS;
   return mayNest ? place.dice.habit('nested steps', [rarely, 0.3, 1]) : rarely;
 }
-
-/** Below their feature level, the coordinator refuses these writes. */
-const weightOfRaces = ({ view }: Place) => (view.featureLevel >= JOURNALS_V3_LEVEL ? 0.5 : 0.02);
 
 /** Picks the revision of something that the request could be about, so that it is often the right one. */
 function someRevision({ dice, view, jobs }: Place): number {
@@ -336,11 +333,11 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'JournalWrite.receive': { weight: () => 2 },
   'JournalWrite.caught': { weight: () => 0.2 },
   'JournalWrite.cancelled': { weight: () => 0.7 },
-  'JournalWrite.start': { weight: weightOfRaces },
-  'JournalWrite.select': { weight: weightOfRaces },
-  'JournalWrite.cancelCall': { weight: weightOfRaces, values: ENTRY_NAMES },
-  'JournalWrite.publish': { weight: weightOfRaces },
-  'JournalWrite.patch': { weight: weightOfRaces, values: [true, false] },
+  'JournalWrite.start': { weight: () => 0.5 },
+  'JournalWrite.select': { weight: () => 0.5 },
+  'JournalWrite.cancelCall': { weight: () => 0.5, values: ENTRY_NAMES },
+  'JournalWrite.publish': { weight: () => 0.5 },
+  'JournalWrite.patch': { weight: () => 0.5, values: [true, false] },
   'Select.calls': { values: ({ dice }) => dice.subset(ENTRY_NAMES) },
   'Select.timeoutMs': { values: [0, 100, 5_000] },
   'Publish.value': { ...ALWAYS, values: ['1', '2', '{"größe":3}'] },

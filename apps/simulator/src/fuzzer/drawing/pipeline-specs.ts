@@ -1,5 +1,4 @@
 // Schedules that wait for each other. Requests whose fields are drawn independently hardly ever form such a chain.
-import { OUTDATED_RUNS_LEVEL } from '@synod/jobs';
 import type { WireJobSpecInput, WireScheduleSpecInput, WireStepInput } from '@synod/wire';
 import { PIPELINE_QUEUE, PIPELINES } from '../world.js';
 import type { Dice } from './dice.js';
@@ -17,15 +16,14 @@ const OVERLAPS = [
 const COMMAND: WireJobSpecInput = { exec: { command: 'true' } };
 
 /** Draws the definition of one of `PIPELINES`. It mostly waits for the one before it. */
-export function drawPipeline({ dice, view }: Situation, scheduleId: string): WireScheduleSpecInput {
+export function drawPipeline({ dice }: Situation, scheduleId: string): WireScheduleSpecInput {
   const upstreams = PIPELINES.slice(0, PIPELINES.indexOf(scheduleId));
-  const isNewest = view.featureLevel >= OUTDATED_RUNS_LEVEL;
   const severalTimesChance = upstreams.length === 0 ? 0.8 : 0.15;
-  const expression = isNewest && dice.chance(severalTimesChance) ? dice.pick(SEVERAL_TIMES) : DAILY;
+  const expression = dice.chance(severalTimesChance) ? dice.pick(SEVERAL_TIMES) : DAILY;
   const waits = [
     ...upstreams.filter((_, index) => dice.chance(index === upstreams.length - 1 ? 0.95 : 0.2)),
     ...(dice.chance(0.25) ? [scheduleId] : []),
-  ].map((upstream, index) => drawWait(dice, `wait${index}`, upstream, upstream === scheduleId ? 1 : 0, isNewest));
+  ].map((upstream, index) => drawWait(dice, `wait${index}`, upstream, upstream === scheduleId ? 1 : 0));
   const job = waits.length === 0 && dice.chance(0.6) ? COMMAND : { workflow: { steps: withWork(dice, waits) } };
   return {
     timing: { cron: { expression, timeZone: dice.chance(0.9) ? 'UTC' : 'Europe/Berlin' } },
@@ -35,11 +33,11 @@ export function drawPipeline({ dice, view }: Situation, scheduleId: string): Wir
   };
 }
 
-function drawWait(dice: Dice, name: string, schedule: string, daysBefore: number, mayBeRange: boolean): WireStepInput {
+function drawWait(dice: Dice, name: string, schedule: string, daysBefore: number): WireStepInput {
   const wait = {
     schedule,
     daysBefore,
-    ...(mayBeRange && dice.chance(0.35) && { throughDaysBefore: daysBefore + 1 }),
+    ...(dice.chance(0.35) && { throughDaysBefore: daysBefore + 1 }),
     ...(dice.chance(0.2) && { timeoutMs: dice.pick([1_000, 60_000]) }),
   };
   return { name, job: { wait }, ...(dice.chance(0.1) && { allowFailure: true }) };

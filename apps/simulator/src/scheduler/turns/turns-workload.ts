@@ -1,5 +1,5 @@
 import { overlapPolicies } from '@synod/contracts';
-import { RUN_TURNS_LEVEL } from '@synod/jobs';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { OverlapPolicy } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireJobSpecInput } from '@synod/wire';
@@ -121,7 +121,9 @@ export function turnsWorkload(event: CountEvent): Workload {
   return {
     learn: (entry) => {
       checker.learn(entry);
-      hasLevel ||= entry.envelopes.some(({ body }) => body.type === 'setFeatureLevel' && body.level >= RUN_TURNS_LEVEL);
+      hasLevel ||= entry.envelopes.some(
+        ({ body }) => body.type === 'setFeatureLevel' && body.level >= MIN_SERVING_LEVEL,
+      );
       for (const it of entry.events) {
         if (it.type === 'jobSubmitted' && it.firing !== undefined) runIds.get(it.firing.scheduleId)?.push(it.jobId);
       }

@@ -1,4 +1,3 @@
-import { RUN_TURNS_LEVEL } from '@synod/jobs';
 import type { Command } from '@synod/jobs';
 import { altered } from '../broken-modules.spec-support.js';
 import { TURN_RULES } from './turn-checker.js';
@@ -6,9 +5,10 @@ import { turnsWorld } from './turns-world.js';
 
 it.each<[string, string, (command: Command) => Command]>([
   [
-    'a state machine that decides as it did before there were turns',
+    'a schedule that skips runs whatever its overlap policy',
     TURN_RULES.skipped,
-    (command) => (command.type === 'setFeatureLevel' ? { ...command, level: RUN_TURNS_LEVEL - 1 } : command),
+    (command) =>
+      command.type === 'setSchedule' ? { ...command, spec: { ...command.spec, overlap: 'skip' } } : command,
   ],
   [
     'a backfill that ignores its limit',

@@ -1,4 +1,4 @@
-import { WRITE_IDENTITIES_LEVEL } from '@synod/jobs';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { CountEvent, LearnedEntry, Workload, WorkloadClients } from '../workload.js';
 import { MAX_DELAY_MS } from './faulty-channels.js';
 import {
@@ -42,7 +42,7 @@ export class WritesWorkload implements Workload {
 
   async run(clients: WorkloadClients): Promise<void> {
     // The rules hold only for writes that start at this level.
-    while (this.featureLevel < WRITE_IDENTITIES_LEVEL) await clients.wait(MEAN_PAUSE_MS);
+    while (this.featureLevel < MIN_SERVING_LEVEL) await clients.wait(MEAN_PAUSE_MS);
     const lists = [SUBMISSIONS, JOB_ACTIONS, BULK_ACTIONS, DEFINITION_ACTIONS, SCHEDULE_ACTIONS, OPERATOR_ACTIONS];
     await Promise.all(
       lists.flatMap((actions) => Array.from({ length: USERS_PER_LIST }, () => this.keepActing(actions, clients))),
