@@ -5,7 +5,7 @@ import { turnsWorld } from './turns-world.js';
 
 it.each<[string, string, (command: Command) => Command]>([
   [
-    'a schedule that skips runs whatever its overlap policy',
+    'a schedule that skips runs against its policy',
     TURN_RULES.skipped,
     (command) =>
       command.type === 'setSchedule' ? { ...command, spec: { ...command.spec, overlap: 'skip' } } : command,
