@@ -325,7 +325,7 @@ export class SchedulerChecker {
       }
     });
     if (this.view.hasAllFeatures) this.readSpecs(applied, state, specs);
-    else this.updateModels(applied, envelopes, isNew, specs);
+    else this.updateModels(applied, envelopes, isNew, state, specs);
     const assigned = new Set<string>();
     for (const event of events) {
       if (event.type === 'attemptAssigned') assigned.add(fencingTokenToString(event.fencingToken));
@@ -354,6 +354,7 @@ export class SchedulerChecker {
     applied: AppliedEntry,
     envelopes: readonly CommandEnvelope[],
     isNew: readonly boolean[],
+    state: Pick<JobsView, 'job'> | undefined,
     specs: Map<string, JobSpec>,
   ): void {
     for (const [jobId, spec] of this.schedules.learn(applied, envelopes, isNew)) specs.set(jobId, spec);
@@ -361,6 +362,11 @@ export class SchedulerChecker {
     this.parameters.learn(applied, envelopes, isNew, specs);
     this.signals.learn(applied, specs);
     this.workflows.learn(applied.events, specs);
+    // The model knows a workflow or an array as it was submitted. If it has been moved, its new child jobs follow it.
+    for (const [jobId, spec] of specs) {
+      const job = state?.job(jobId) ?? applied.retired.find((retired) => retired.jobId === jobId);
+      if (job?.part !== undefined) specs.set(jobId, { ...spec, queue: job.spec.queue });
+    }
     this.queues.learn(applied, envelopes, specs);
   }
 
