@@ -67,7 +67,6 @@ const ORDER = [
   'features/access',
   'features/writes',
 
-  'checkpoints/version-0.1',
   'checkpoints',
   'state-machine',
   '.',

@@ -22,6 +22,7 @@ const SCOPES = {
   contracts: ['base', 'consensus', 'jobs', 'wire'],
   'task-store': ['base', 'contracts', 'wire'],
   'value-store': ['base', 'outbound', 'rpc'],
+  migrations: ['base', 'consensus', 'jobs', 'contracts', 'storage', 'task-store'],
   cron: ['base'],
   observability: ['base'],
   config: ['base'],

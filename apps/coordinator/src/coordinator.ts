@@ -31,7 +31,6 @@ import { checkLogOfLoneMember } from './kernel/state/damaged-log.js';
 import type { Durable } from './kernel/storage/data-directory.js';
 import { logOf } from './kernel/storage/data-directory.js';
 import { ownVolume } from './kernel/storage/own-volume.js';
-import { convertLogAfterUpgrade } from './kernel/storage/released/log-conversion.js';
 import { runDirectly } from './kernel/thread-pool.js';
 import { buildTransport } from './kernel/transport/transport.js';
 import type { Transport } from './kernel/transport/transport.js';
@@ -130,7 +129,6 @@ export class Coordinator {
     const { features, rpcs, webhooks } = createFeatures(kernel, featureHost, options);
     kernel.install(features);
     kernel.registerMetrics(metrics);
-    convertLogAfterUpgrade(kernel, directory, logger);
 
     const describe = errorDescriber(kernel);
     this.grpc = createGrpcApi(kernel, { rpcs, accessCheck, describe, security });

@@ -87,8 +87,8 @@ async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
 }
 
 /** Picks the options that concern the data directory. */
-function storageOf({ directory, id, address, clusterName, history, featureLevel }: OpenMemberOptions): DurableOptions {
-  return { directory, id, address, clusterName, history, featureLevel, initialMembers: undefined };
+function storageOf({ directory, id, address, clusterName, history }: OpenMemberOptions): DurableOptions {
+  return { directory, id, address, clusterName, history, initialMembers: undefined };
 }
 
 async function foundOrJoinGroup(options: OpenMemberOptions): Promise<LogIdentity> {

@@ -28,21 +28,16 @@ describe('slips in a data directory', () => {
       await member.expectAllJobs();
     }));
 
-  it.concurrent('a member stops when its log in LMDB is removed, and recovers without a copy of its identity', () =>
-    withMember(
-      1,
-      async (member) => {
-        member.remove('log/log/data.mdb');
-        await member.expectStop(3, 'log/log/data.mdb');
-        member.remove('log');
-        member.remove('identity-copy.json');
-        expect(await member.tryStart()).toMatch(WAY_OUT);
-        await expect(member.start(['--recover'])).rejects.toThrow(WAY_OUT);
-        await member.start(RECOVER);
-        await member.expectAllJobs();
-      },
-      ['--feature-level-max', '13'],
-    ));
+  it.concurrent('a member whose log is removed recovers without a copy of its identity', () =>
+    withMember(1, async (member) => {
+      member.remove('log');
+      await member.expectStop(3, 'log');
+      member.remove('identity-copy.json');
+      expect(await member.tryStart()).toMatch(WAY_OUT);
+      await expect(member.start(['--recover'])).rejects.toThrow(WAY_OUT);
+      await member.start(RECOVER);
+      await member.expectAllJobs();
+    }));
 
   it.concurrent('members without their own logs found no cluster, and one can recover only if the others are lost', () =>
     withMember(3, async (member) => {

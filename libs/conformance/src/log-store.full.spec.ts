@@ -25,17 +25,15 @@ async function subjectOf(
   };
 }
 
-function onDisk(prefersLmdb: boolean): Promise<LogStoreSubject> {
+function onDisk(): Promise<LogStoreSubject> {
   const directory = mkdtempSync(join(tmpdir(), 'synod-conformance-'));
   return subjectOf(
-    (identityIfNew) => openLogStore({ directory, identityIfNew, prefersLmdb, onFatal: () => undefined }),
+    (identityIfNew) => openLogStore({ directory, identityIfNew, onFatal: () => undefined }),
     () => rmSync(directory, { recursive: true }),
   );
 }
 
-logStoreConformance('segments', () => onDisk(false));
-
-logStoreConformance('LMDB', () => onDisk(true));
+logStoreConformance('segments', onDisk);
 
 logStoreConformance('memory', () => {
   const disk = newMemoryDisk();

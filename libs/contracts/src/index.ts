@@ -52,7 +52,6 @@ export {
   decodeStateRecord,
   encodeStateChange,
   encodeStateRecord,
-  isReleasedCheckpointRecord,
   recordHasSecrets,
 } from './formats/checkpoint-codec.js';
 export type { EncodedRecord } from './formats/checkpoint-codec.js';
@@ -154,7 +153,6 @@ export {
   mayBeSubmission,
   stampCommand,
 } from './formats/log-codec.js';
-export { decodeJobRecord } from './formats/job-record-codec.js';
 export {
   ballotFromWire,
   ballotToWire,

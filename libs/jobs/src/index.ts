@@ -306,7 +306,6 @@ export { maxNeighboursOf, mayShareWorker } from './model/records/jobs/suspects.j
 export type { IsolationView } from './services/placement/isolation.js';
 export type { Contender, HoldInForce, WorkerHoldsView } from './features/worker-holds/worker-holds-view.js';
 export type { SetWorkdays, WorkdaySet } from './model/records/schedules/workdays.js';
-export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';
 export { areDifferentStates } from './model/rows/state-hash.js';
 export { isStoredPack, jsonOfStoredPack } from './model/storage/stored-pack.js';
 export { StateCheck } from './checkpoints/state-check.js';

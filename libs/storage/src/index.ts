@@ -35,7 +35,7 @@ export { IncomingSnapshot } from './incoming-snapshot.js';
 export { openHistoryStore } from './lmdb-history-store.js';
 export { checkLmdbFile } from './lmdb-file-check.js';
 export { openCheckpointStore } from './lmdb-checkpoint-store.js';
-export { hasStoredLog, openLogStore } from './log/open-log-store.js';
+export { openLogStore } from './log/open-log-store.js';
 export type { LogIdentity, LogStore, LogSegment, RecoveredLog } from './log/log-store.js';
 export { MemoryHistoryStore } from './memory-history-store.js';
 export {
@@ -46,7 +46,6 @@ export {
 export type { MemoryCheckpointDisk } from './memory-checkpoint-store.js';
 export { damageSlot, MemoryLogStore, newMemoryDisk, openMemoryLogStore } from './log/memory-log-store.js';
 export type { MemoryDisk } from './log/memory-log-store.js';
-export { deleteFinishedRecords, readFinishedRecords } from './released/finished-records.js';
 export { SnapshotDirectory } from './snapshot-directory.js';
 export { decodeChunk as decodeSnapshotChunk, MAX_CHUNK_BYTES as MAX_SNAPSHOT_CHUNK_BYTES } from './snapshot-format.js';
 export type { SnapshotOffer } from './snapshot-format.js';
@@ -60,5 +59,3 @@ export { findFileLoss } from './file-presence.js';
 export type { FileLoss } from './file-presence.js';
 export { flushDirectory, renameDurably, replaceDurably } from './durable-file.js';
 export { isFormatted, parseIdentity, readIdentityFile } from './log/identity-file.js';
-export { hasLogSegments } from './log/segment-directory.js';
-export { allowLogConversion } from './log/lmdb/conversion.js';

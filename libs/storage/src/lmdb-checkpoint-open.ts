@@ -33,8 +33,8 @@ export interface OpenedCheckpoint {
  * peers or from a complete log. Its file is set aside, in case rebuilding turns out to be impossible. So is the file
  * of another owner.
  *
- * If a bit flips in one of LMDB's meta pages, LMDB may silently open the previous transaction's data (see
- * snapshot-check.ts). That is harmless here: the result is an older checkpoint, and the later changes are replayed from
+ * If a bit flips in one of LMDB's meta pages, LMDB may silently open the previous transaction's data.
+ * That is harmless here: the result is an older checkpoint, and the later changes are replayed from
  * the log. If the log no longer has them, the checkpoint counts as lost.
  */
 export async function openCheckpointEnvironment(

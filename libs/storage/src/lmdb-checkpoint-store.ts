@@ -30,9 +30,9 @@ import {
   treeOf,
 } from './lmdb-checkpoint-open.js';
 import type { CheckpointEnvironment } from './lmdb-checkpoint-open.js';
+import { readCheckpointFile } from './lmdb-checkpoint-file.js';
 import { LmdbCheckpointReading } from './lmdb-checkpoint-reading.js';
 import { peekUint32 } from './lmdb-environment.js';
-import { openSetAsideCheckpoint } from './lmdb-set-aside-checkpoint.js';
 import { SetAsideFiles } from './set-aside-files.js';
 import { imageDamaged, storeClosed } from './storage-error.js';
 
@@ -285,7 +285,9 @@ class LmdbCheckpointStore implements CheckpointStore {
 
   async *readSetAside(): AsyncGenerator<SetAsideCheckpoint> {
     for (const path of this.#setAside.candidates().filter((it) => this.#earlierSetAside.includes(it))) {
-      yield* openSetAsideCheckpoint(path, { owner: this.#owner, mapSizeBytes: this.#mapSizeBytes });
+      for await (const checkpoint of readCheckpointFile(path, this.#mapSizeBytes)) {
+        if (checkpoint.owner === this.#owner) yield checkpoint;
+      }
     }
   }
 

@@ -22,8 +22,7 @@ export class SetAsideFiles {
 
   /** The paths of all files that are set aside, whoever owns them. */
   all(): readonly string[] {
-    const names = readdirSync(this.directory).filter((name) => SET_ASIDE_NAME.test(name));
-    return names.sort().map((name) => join(this.directory, name));
+    return listSetAside(this.directory);
   }
 
   /** The paths of the files that may hold a correct state of this owner. */
@@ -68,6 +67,12 @@ export class SetAsideFiles {
     const path = join(this.directory, `${DATA_FILE}.${suffix}`);
     return [path, `${path}-2`];
   }
+}
+
+/** The paths of all checkpoint files that are set aside in `directory`. */
+export function listSetAside(directory: string): readonly string[] {
+  const names = readdirSync(directory).filter((name) => SET_ASIDE_NAME.test(name));
+  return names.sort().map((name) => join(directory, name));
 }
 
 function foreignSuffix(owner: string): string {

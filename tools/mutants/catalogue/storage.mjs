@@ -4,6 +4,7 @@ import { consensus, edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
 const storage = (file) => `libs/storage/src/${file}`;
+const migrations = (file) => `libs/migrations/src/${file}`;
 const HEALTH = 'apps/coordinator/src/kernel/replica/node-health.ts';
 
 const QUIET_STORAGE = [
@@ -16,16 +17,10 @@ const QUIET_STORAGE = [
 const QUIET_GROUP = [
   testsNamed('apps/coordinator', 'a job submitted anywhere reaches a worker anywhere', 'group.spec'),
 ];
-const IN_STORAGE = [
-  tests(
-    'libs/storage',
-    'group-commit.spec',
-    'open-log-store.spec',
-    'recovery.spec',
-    '(?<!checkpoint-)damage.full.spec',
-  ),
-];
-const IN_SEGMENTS = [tests('libs/storage', 'segment-log.spec', 'lmdb/conversion.spec')];
+const IN_STORAGE = [tests('libs/storage', 'group-commit.spec', 'open-log-store.spec', 'recovery.spec')];
+const IN_SEGMENTS = [tests('libs/storage', 'segment-log.spec')];
+const IN_OLD_LOG = [tests('libs/migrations', 'log/')];
+const QUIET_MIGRATION = [testsNamed('libs/migrations', 'is converted whole', 'migrate-directory.spec')];
 const IN_HEALTH = [tests('apps/coordinator', 'replica/')];
 
 export const STORAGE_MUTANTS = [
@@ -147,15 +142,41 @@ export const STORAGE_MUTANTS = [
     id: 'p14-conversion-forgets-unknown',
     title: 'the conversion to segments turns an unknown slot into an empty one',
     quietBecause: 'no record is damaged',
-    edits: [
-      edit(
-        storage('log/lmdb/conversion.ts'),
-        'if (accepted === undefined) continue;',
-        "if (accepted === undefined || accepted === 'unknown') continue;",
-      ),
-    ],
-    dies: IN_SEGMENTS,
-    quiet: QUIET_STORAGE,
+    edits: [edit(migrations('log/lmdb-log.ts'), "return state === SLOT_HOLE ? 'hole' : 'unknown';", "return 'hole';")],
+    dies: IN_OLD_LOG,
+    quiet: QUIET_MIGRATION,
+  }),
+  mutant({
+    id: 'p14-converted-log-not-verified',
+    title: 'the segments replace the log in LMDB without being read back',
+    quietBecause: 'every write arrives intact',
+    edits: [edit(migrations('log/log-migration.ts'), 'await verifySegments(directory, log);', '')],
+    dies: IN_OLD_LOG,
+    quiet: QUIET_MIGRATION,
+  }),
+  mutant({
+    id: 'p14-converted-checkpoint-not-verified',
+    title: 'a converted checkpoint replaces the old one, whatever state it reads back as',
+    quietBecause: 'every write arrives intact',
+    edits: [edit(migrations('checkpoint/checkpoint-migration.ts'), 'check.finish(machine.stateHash());', '')],
+    dies: [tests('libs/migrations', 'checkpoint-migration.spec')],
+    quiet: QUIET_MIGRATION,
+  }),
+  mutant({
+    id: 'p14-converted-history-not-verified',
+    title: 'a converted history replaces the old one without being read back',
+    quietBecause: 'every write arrives intact',
+    edits: [edit(migrations('history/history-migration.ts'), 'if (found !== jobCount)', 'if (false)')],
+    dies: [tests('libs/migrations', 'migrate-directory.spec')],
+    quiet: QUIET_MIGRATION,
+  }),
+  mutant({
+    id: 'p12-converted-history-not-flushed',
+    title: "the old history is deleted while the name of the new one's file may be only in the page cache",
+    quietBecause: 'the power never fails',
+    edits: [edit(migrations('history/history-migration.ts'), 'await flushDirectory(this.draft);', '')],
+    dies: [testsNamed('libs/migrations', 'are flushed before old data', 'migrate-directory.full.spec')],
+    quiet: QUIET_MIGRATION,
   }),
   mutant({
     id: 'p14-stray-bit-taken-for-data',
@@ -181,7 +202,7 @@ export const STORAGE_MUTANTS = [
         'bytes.readUInt32BE(0) === expected && readUint64(bytes, 6) === slot',
       ),
     ],
-    dies: IN_STORAGE,
+    dies: IN_OLD_LOG,
     quiet: QUIET_STORAGE,
   }),
   mutant({
@@ -189,29 +210,29 @@ export const STORAGE_MUTANTS = [
     title: 'a missing record counts as never accepted',
     quietBecause: 'no record vanishes',
     edits: [
-      edit(storage('log/lmdb/log-scan.ts'), 'if (fits) continue;', 'if (fits || bytes === undefined) continue;'),
       edit(
-        storage('log/lmdb/log-reader.ts'),
-        "return decodeEntry(bytes, slot, digest.checksumOf(slot)) ?? 'unknown';",
-        "return bytes === undefined ? undefined : (decodeEntry(bytes, slot, digest.checksumOf(slot)) ?? 'unknown');",
+        migrations('log/log-scan.ts'),
+        'if (!fits) digest',
+        'if (!fits && bytes === undefined) digest.forget(slot);\nelse if (!fits) digest',
+      ),
+      edit(
+        migrations('log/slot-digest.ts'),
+        '  markUnknown(',
+        '  forget(slot: Slot): void {\nthis.#states[this.#indexOf(slot)] = SLOT_HOLE;\n}\nmarkUnknown(',
       ),
     ],
-    dies: IN_STORAGE,
-    quiet: QUIET_STORAGE,
+    dies: IN_OLD_LOG,
+    quiet: QUIET_MIGRATION,
   }),
   mutant({
     id: 'p14-vanished-digest-is-empty',
     title: 'a missing digest counts as a block of holes',
     quietBecause: 'no digest vanishes',
     edits: [
-      edit(
-        storage('log/lmdb/log-scan.ts'),
-        'else repaired.set(block, allUnknown(block, manifest));',
-        'else repaired.set(block, new SlotDigest(block));',
-      ),
+      edit(migrations('log/log-scan.ts'), 'digest ?? allUnknown(block, manifest)', 'digest ?? new SlotDigest(block)'),
     ],
-    dies: IN_STORAGE,
-    quiet: QUIET_STORAGE,
+    dies: IN_OLD_LOG,
+    quiet: QUIET_MIGRATION,
   }),
   mutant({
     id: 'p14-old-page-not-noticed',
@@ -219,13 +240,13 @@ export const STORAGE_MUTANTS = [
     quietBecause: 'no page reverts to an old version',
     edits: [
       edit(
-        storage('log/lmdb/log-scan.ts'),
-        'const sumIsWrong = repaired.size === 0 && sum !== manifest.digestSum;',
+        migrations('log/log-scan.ts'),
+        'const sumIsWrong = !isDigestLost && sum !== manifest.digestSum;',
         'const sumIsWrong = false;',
       ),
     ],
-    dies: IN_STORAGE,
-    quiet: QUIET_STORAGE,
+    dies: IN_OLD_LOG,
+    quiet: QUIET_MIGRATION,
   }),
   mutant({
     id: 'p14-old-promise-believed',
@@ -233,13 +254,13 @@ export const STORAGE_MUTANTS = [
     quietBecause: 'no page reverts to an old version',
     edits: [
       edit(
-        storage('log/lmdb/lmdb-log-open.ts'),
+        migrations('log/lmdb-log-open.ts'),
         "if (promiseChecksum !== manifest.promiseChecksum) throw promiseDamaged(directory, 'it is an older one');",
         '',
       ),
     ],
-    dies: IN_STORAGE,
-    quiet: QUIET_STORAGE,
+    dies: IN_OLD_LOG,
+    quiet: QUIET_MIGRATION,
   }),
   mutant({
     id: 'p14-damaged-acceptor-counts',

@@ -1,21 +1,8 @@
 import type { Command, CommandEnvelope, HandlerTask, JobsOptions, JobSpec } from '@synod/jobs';
-import {
-  createJobsStateMachine,
-  MAX_FEATURE_LEVEL,
-  ReleasedCheckpoint,
-  restoreJobsStateMachine,
-  SECRET_COLUMN,
-} from '@synod/jobs';
+import { createJobsStateMachine, MAX_FEATURE_LEVEL, restoreJobsStateMachine, SECRET_COLUMN } from '@synod/jobs';
 import { contractError } from '../contracts.spec-support.js';
-import { GOLDEN_COMMANDS, GOLDEN_CHECKPOINT } from './golden/golden.spec-support.js';
-import { GOLDEN_LEVEL_2_COMMANDS, GOLDEN_LEVEL_2_CHECKPOINT, numbered } from './golden/golden-level-2.spec-support.js';
-import {
-  decodeStateRecord,
-  encodeStateChange,
-  encodeStateRecord,
-  isReleasedCheckpointRecord,
-  recordHasSecrets,
-} from '../index.js';
+import { GOLDEN_COMMANDS } from './golden/golden.spec-support.js';
+import { decodeStateRecord, encodeStateChange, encodeStateRecord, recordHasSecrets } from '../index.js';
 
 const OPTIONS: Partial<JobsOptions> = { generation: 1 };
 const ALL = { states: [], queue: '' };
@@ -75,24 +62,6 @@ describe('a checkpoint record', () => {
     expect(changes.map(text).sort()).toEqual(encoded.map(text).sort());
   });
 
-  it('of the first release restores to the state that the same commands make today', () => {
-    const levelTwo = createJobsStateMachine(OPTIONS);
-    for (const [at, envelope] of numbered(GOLDEN_LEVEL_2_COMMANDS).entries()) levelTwo.apply(at + 1, [envelope]);
-    for (const [checkpoint, machine] of [
-      [GOLDEN_CHECKPOINT, goldenMachine()],
-      [GOLDEN_LEVEL_2_CHECKPOINT, levelTwo],
-    ] as const) {
-      const records = checkpoint.map(({ key, text }) => ({ key, bytes: bytesOf(`\u0001${text}`) }));
-      expect(records.every(isReleasedCheckpointRecord)).toBe(true);
-      const released = new ReleasedCheckpoint();
-      const converted = records.flatMap((record) => released.add(decodeStateRecord(record))).concat(released.finish());
-      const restored = restoreJobsStateMachine(OPTIONS, machine.appliedSlot, converted);
-      restored.checkInvariants();
-      expect(restored.listJobs(ALL, undefined, 10)).toEqual(machine.listJobs(ALL, undefined, 10));
-      expect(restored.stateHash()).toBe(machine.stateHash());
-    }
-  });
-
   it('with packed jobs has a format of its own, and restores the state to its hash', () => {
     const machine = machineWithPack({ payload: 'AP8A' });
     const encoded = Array.from(machine.records(), encodeStateRecord);
@@ -121,6 +90,7 @@ describe('a checkpoint record', () => {
 
   it.each([
     ['of another format', '\u0009[]', 'unknownRecord'],
+    ['of version 0.1, which only a migration reads', '\u0001[]', 'damagedRecord'],
     ['of nothing', '', 'damagedRecord'],
     ['of zeros', '\0\0', 'damagedRecord'],
     ['without a value', '\u0001', 'damagedRecord'],

@@ -12,11 +12,6 @@ const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
 /** The format of a page with packed jobs, whose value is bytes already. It is used from feature level 13 (ADR 0073). */
 const PACK_FORMAT_VERSION = 3;
 const PACK_PREFIX = Uint8Array.of(PACK_FORMAT_VERSION);
-/**
- * The version number of the checkpoint format that Synod 0.1 wrote. Its keys and values differ from the current
- * format's. `ReleasedCheckpoint` in `@synod/jobs` converts them.
- */
-const RELEASED_FORMAT_VERSION = 1;
 
 /** A checkpoint record as it is stored on disk and sent to other coordinators. */
 export interface EncodedRecord {
@@ -39,10 +34,6 @@ export function encodeStateChange({ key, value }: StateChange): EncodedChange {
   return value === undefined ? { key, bytes: undefined } : encodeStateRecord({ key, value });
 }
 
-export function isReleasedCheckpointRecord({ bytes }: EncodedRecord): boolean {
-  return bytes[0] === RELEASED_FORMAT_VERSION;
-}
-
 /** Whether a record has a value that is marked as secret. A payload that happens to contain the mark doesn't count. */
 export function recordHasSecrets({ bytes }: EncodedRecord): boolean {
   const json = bytes[0] === PACK_FORMAT_VERSION ? jsonOfStoredPack(bytes.subarray(1)) : bytes;
@@ -55,9 +46,10 @@ export function recordHasSecrets({ bytes }: EncodedRecord): boolean {
  */
 export function decodeStateRecord({ key, bytes }: EncodedRecord): StateRecord {
   const formatVersion = bytes[0];
-  if (formatVersion === undefined || formatVersion === 0) throw damagedRecord(`${key}: no format version`);
+  if (formatVersion === undefined || formatVersion < FORMAT_VERSION)
+    throw damagedRecord(`${key}: no valid format version`);
   if (formatVersion === PACK_FORMAT_VERSION) return { key, value: bytes.subarray(1) };
-  if (formatVersion !== FORMAT_VERSION && formatVersion !== RELEASED_FORMAT_VERSION) {
+  if (formatVersion !== FORMAT_VERSION) {
     throw new ContractError(
       { code: 'unknownRecord', version: formatVersion },
       `Checkpoint record ${key} has format ${formatVersion}, which a newer version of this program wrote: run that version.`,

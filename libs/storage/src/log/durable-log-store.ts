@@ -11,7 +11,8 @@ import type { EncodedEntry } from './entry-record.js';
 import { isLowerBallot } from './log-store.js';
 import type { LogIdentity, LogSegment, LogStore, LogStoreStats, RecoveredLog } from './log-store.js';
 import { notePeer, recoverLog } from './recovery.js';
-import type { LogState, StoredLog } from './stored-log.js';
+import type { LogState } from './log-state.js';
+import type { SegmentLog } from './segments/segment-log.js';
 
 export interface DurableLogStoreOptions {
   /** The directory of the log. */
@@ -32,12 +33,12 @@ export interface DurableLogStoreOptions {
 /** The entries of one `append` call, encoded at the time of the call. */
 type PendingEntries = readonly EncodedEntry[];
 
-/** Implements `LogStore` for any format on disk: it checks the writes, and groups them into commits. */
+/** Implements `LogStore` on disk: it checks the writes, and groups them into commits. */
 export class DurableLogStore implements LogStore {
   readonly identity: LogIdentity;
   readonly incarnation: number;
 
-  readonly #stored: StoredLog;
+  readonly #stored: SegmentLog;
   readonly #lock: DirectoryLock;
   readonly #commits: GroupCommit<PendingEntries>;
   /** The state when the log was opened. Its flush counts reveal a node whose disk was replaced with an older copy. */
@@ -51,7 +52,7 @@ export class DurableLogStore implements LogStore {
   #hasAppended = false;
   #isClosed = false;
 
-  constructor(options: DurableLogStoreOptions, stored: StoredLog, lock: DirectoryLock) {
+  constructor(options: DurableLogStoreOptions, stored: SegmentLog, lock: DirectoryLock) {
     const { state } = stored;
     this.identity = state.identity;
     this.incarnation = Math.max(state.incarnation + 1, options.leastIncarnation ?? 1);
@@ -156,7 +157,7 @@ export class DurableLogStore implements LogStore {
   }
 
   filledSegments(): readonly LogSegment[] {
-    return this.#stored.filledSegments?.() ?? [];
+    return this.#stored.filledSegments();
   }
 
   stats(): LogStoreStats {
@@ -175,7 +176,7 @@ export class DurableLogStore implements LogStore {
   }
 
   async findLostSegment(): Promise<FileLoss | undefined> {
-    return this.#isClosed ? undefined : await this.#stored.findLostSegment?.();
+    return this.#isClosed ? undefined : await this.#stored.findLostSegment();
   }
 
   async close(): Promise<void> {

@@ -1,17 +1,20 @@
 import type { Logger } from '@synod/base';
 import { lockDirectory } from '../directory-lock.js';
-import { StorageError, storeDamaged } from '../storage-error.js';
+import { storeDamaged, unsupportedFormat } from '../storage-error.js';
 import { DurableLogStore } from './durable-log-store.js';
 import type { DurableLogStoreOptions } from './durable-log-store.js';
 import { isFormatted, writeIdentityFile } from './identity-file.js';
-import { convertIfAllowed } from './lmdb/conversion.js';
-import { hasLmdbLog } from './lmdb/lmdb-log-open.js';
-import { LmdbLog } from './lmdb/lmdb-log.js';
 import type { LogIdentity, LogStore } from './log-store.js';
-import { draftSegments, hasLogSegments, publishSegments, segmentsOf, settleSegments } from './segment-directory.js';
+import {
+  draftSegments,
+  hasLogSegments,
+  hasOtherLog,
+  publishSegments,
+  segmentsOf,
+  settleSegments,
+} from './segment-directory.js';
 import { SegmentLog } from './segments/segment-log.js';
-import { newLogState } from './stored-log.js';
-import type { StoredLog } from './stored-log.js';
+import { newLogState } from './log-state.js';
 
 export interface OpenLogStoreOptions extends DurableLogStoreOptions {
   /**
@@ -19,12 +22,7 @@ export interface OpenLogStoreOptions extends DurableLogStoreOptions {
    * its result is ignored.
    */
   readonly identityIfNew: () => LogIdentity;
-  /**
-   * If true, a new log is created in LMDB, which versions before 0.4 can read, and no log is converted to segments. A
-   * log that already has segments is opened either way.
-   */
-  readonly prefersLmdb?: boolean;
-  /** Receives reports of torn commits, of damage and of a conversion. */
+  /** Receives reports of torn commits and of damage. */
   readonly logger?: Logger;
 }
 
@@ -34,9 +32,9 @@ export interface OpenLogStoreOptions extends DurableLogStoreOptions {
  */
 export async function openLogStore(options: OpenLogStoreOptions): Promise<LogStore> {
   const lock = lockDirectory(options.directory);
-  let stored: StoredLog | undefined;
+  let stored: SegmentLog | undefined;
   try {
-    stored = await openStoredLog(options);
+    stored = await openSegments(options);
     await writeIdentityFile(options.directory, stored.state.identity);
     const store = new DurableLogStore(options, stored, lock);
     await store.start();
@@ -48,32 +46,16 @@ export async function openLogStore(options: OpenLogStoreOptions): Promise<LogSto
   }
 }
 
-/** Whether `directory` has segments, or a log in LMDB that can be opened. */
-export function hasStoredLog(directory: string): boolean {
-  try {
-    return hasLogSegments(directory) || hasLmdbLog(directory);
-  } catch (error) {
-    if (error instanceof StorageError) return false;
-    throw error;
-  }
-}
-
-async function openStoredLog(options: OpenLogStoreOptions): Promise<StoredLog> {
-  const { directory, identityIfNew, prefersLmdb = false, logger } = options;
+async function openSegments({ directory, identityIfNew, logger }: OpenLogStoreOptions): Promise<SegmentLog> {
   await settleSegments(directory);
-  if (hasLogSegments(directory)) return SegmentLog.open(segmentsOf(directory), logger);
-
-  if (hasLmdbLog(directory)) {
-    const isConverted = !prefersLmdb && (await convertIfAllowed(directory, logger));
-    return isConverted ? SegmentLog.open(segmentsOf(directory), logger) : LmdbLog.open(directory);
+  if (!hasLogSegments(directory)) {
+    if (hasOtherLog(directory)) throw unsupportedFormat(directory, 'its log is not in segments');
+    if (isFormatted(directory)) {
+      throw storeDamaged(directory, 'the log is gone or blank, though the directory was formatted');
+    }
+    await draftSegments(directory, newLogState(identityIfNew()), []);
+    await publishSegments(directory);
+    await settleSegments(directory);
   }
-
-  if (isFormatted(directory)) {
-    throw storeDamaged(directory, 'the log is gone or blank, though the directory was formatted');
-  }
-  const state = newLogState(identityIfNew());
-  if (prefersLmdb) return LmdbLog.create(directory, state);
-  await draftSegments(directory, state, []);
-  await publishSegments(directory);
   return SegmentLog.open(segmentsOf(directory), logger);
 }

@@ -13,9 +13,8 @@ import { flushDirectory, renameDurably, replaceDurably } from '../durable-file.j
 import { MAGIC, META_BYTES } from '../lmdb-pages.js';
 import { storeDamaged } from '../storage-error.js';
 import type { EncodedEntry } from './entry-record.js';
-import { dataFileOf } from './lmdb/lmdb-log-open.js';
 import { SegmentLog } from './segments/segment-log.js';
-import type { LogState } from './stored-log.js';
+import type { LogState } from './log-state.js';
 
 /**
  * The placeholder for LMDB's data file. To earlier versions it looks like an LMDB file of an unknown version, so they
@@ -34,7 +33,26 @@ export function hasLogSegments(directory: string): boolean {
   return existsSync(segmentsOf(directory));
 }
 
-function draftOf(directory: string): string {
+/** The path of the placeholder, which is where versions before 0.4 keep their log. */
+export function placeholderOf(directory: string): string {
+  return join(directory, 'log', 'data.mdb');
+}
+
+/** Whether a file with other content is in the placeholder's place. */
+export function hasOtherLog(directory: string): boolean {
+  return sizeOf(placeholderOf(directory)) > 0 && !hasPlaceholder(directory);
+}
+
+function hasPlaceholder(directory: string): boolean {
+  const file = placeholderOf(directory);
+  return sizeOf(file) === PLACEHOLDER.length && readFileSync(file).equals(PLACEHOLDER);
+}
+
+function sizeOf(file: string): number {
+  return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+}
+
+export function draftOf(directory: string): string {
   return join(directory, 'segments.new');
 }
 
@@ -61,35 +79,30 @@ export async function draftSegments(
   }
 }
 
-/** Makes the drafted segments the log, and deletes the log in LMDB, if there is one. */
+/** Makes the drafted segments the log, by writing the placeholder. `settleSegments` gives them their final name. */
 export async function publishSegments(directory: string): Promise<void> {
-  await writePlaceholder(directory);
-  await settleSegments(directory);
+  const placeholder = placeholderOf(directory);
+  await mkdir(dirname(placeholder), { recursive: true });
+  await flushDirectory(directory);
+  await replaceDurably(placeholder, PLACEHOLDER);
 }
 
 /** Completes a draft that was published, and deletes one that wasn't. Call it before looking for a log. */
 export async function settleSegments(directory: string): Promise<void> {
-  const dataFile = dataFileOf(directory);
-  const dataBytes = statSync(dataFile, { throwIfNoEntry: false })?.size ?? 0;
-  const isPublished = dataBytes === PLACEHOLDER.length && readFileSync(dataFile).equals(PLACEHOLDER);
+  const placeholder = placeholderOf(directory);
+  const isPublished = hasPlaceholder(directory);
   if (hasLogSegments(directory)) {
-    if (dataBytes > PLACEHOLDER.length) throw storeDamaged(directory, 'it has both segments and a log in LMDB');
-    if (!isPublished) await writePlaceholder(directory);
+    if (sizeOf(placeholder) > PLACEHOLDER.length)
+      throw storeDamaged(directory, 'it has both segments and a log in LMDB');
+    if (!isPublished) await publishSegments(directory);
   } else if (!isPublished) {
     await rm(draftOf(directory), { recursive: true, force: true });
   } else if (existsSync(draftOf(directory))) {
-    await rm(join(dirname(dataFile), 'lock.mdb'), { force: true });
+    await rm(join(dirname(placeholder), 'lock.mdb'), { force: true });
     // After a kill, the placeholder's name may be only in the page cache.
-    await flushDirectory(dirname(dataFile));
+    await flushDirectory(dirname(placeholder));
     await renameDurably(draftOf(directory), segmentsOf(directory));
   } else {
     throw storeDamaged(directory, 'its directory of segments is gone');
   }
-}
-
-async function writePlaceholder(directory: string): Promise<void> {
-  const dataFile = dataFileOf(directory);
-  await mkdir(dirname(dataFile), { recursive: true });
-  await flushDirectory(directory);
-  await replaceDurably(dataFile, PLACEHOLDER);
 }

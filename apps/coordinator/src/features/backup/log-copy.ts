@@ -1,13 +1,15 @@
 import { constants, existsSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
+import { migrateDirectory } from '@synod/migrations';
 import { lockToRead, openLogStore, StorageError } from '@synod/storage';
 import type { LogIdentity, LogStore } from '@synod/storage';
+import { toBlocks } from '../../kernel/history/history-blocks.js';
 import { logOf } from '../../kernel/storage/data-directory.js';
 
 /**
  * Copies the log of a stopped member from its data directory into the directory `copy`, and opens it there. Opening a
- * log modifies it, and this leaves the original untouched. Throws `directoryLocked` if the member is running.
+ * log modifies or converts it, and this leaves the original untouched. Throws `directoryLocked` if the member is running.
  */
 export async function openLogCopy(directory: string, copy: string, { withCheckpoint = false } = {}): Promise<LogStore> {
   const lock = lockToRead(logOf(directory));
@@ -22,8 +24,8 @@ export async function openLogCopy(directory: string, copy: string, { withCheckpo
   const identityIfNew = (): LogIdentity => {
     throw new Error('it has no identity');
   };
-  // Converting a copy to segments would only cost time and space.
-  return openLogStore({ directory: logOf(copy), identityIfNew, prefersLmdb: true });
+  await migrateDirectory(copy, { toBlocks });
+  return openLogStore({ directory: logOf(copy), identityIfNew });
 }
 
 /**

@@ -131,10 +131,10 @@ function withAdvice(error: unknown, { id: nodeId, directory }: RecoverOptions): 
 }
 
 function durableOptions(
-  { directory, id, address, clusterName, history, featureLevel }: RecoverOptions,
+  { directory, id, address, clusterName, history }: RecoverOptions,
   identityIfNew?: LogIdentity,
 ): DurableOptions {
-  return { directory, id, address, clusterName, history, featureLevel, initialMembers: undefined, identityIfNew };
+  return { directory, id, address, clusterName, history, initialMembers: undefined, identityIfNew };
 }
 
 /**

@@ -192,13 +192,4 @@ describe('a history that fails', () => {
     expect(history.missing).toMatchObject({ from: { slot: 0 }, throughSlot: 10 });
     await history.stop();
   });
-
-  it('a history of version 0.1 that cannot be migrated is kept, and does not fail the start', async () => {
-    const oldFile = join(directory, 'history', 'data.mdb');
-    mkdirSync(join(directory, 'history'));
-    writeFileSync(oldFile, Buffer.alloc(100_000, 'garbage'));
-    const history = await openHistory(directory, 10, modules());
-    expect([history.component.degradation?.needsRestart, existsSync(oldFile)]).toEqual([true, true]);
-    await history.stop();
-  });
 });

@@ -3,15 +3,14 @@ import { join } from 'node:path';
 import { MemoryHistoryStore, openHistoryStore } from '@synod/storage';
 import type { HistoryStore, MissingBlocks } from '@synod/storage';
 import { DATA_FILES } from '../storage/data-files.js';
-import { migrateHistory } from '../storage/released/migrate-history.js';
 import { droppedBlocks, joinMissing } from './history-losses.js';
 import { History } from './history.js';
 import type { HistoryModules } from './history.js';
 import { UnwrittenFile } from './unwritten-file.js';
 
 /**
- * Opens the history in a data directory whose checkpoint is at `checkpointSlot`. A history that can't be opened or
- * migrated is left as it is. The coordinator then runs without it, and asks the other members for finished jobs.
+ * Opens the history in a data directory whose checkpoint is at `checkpointSlot`. A history that can't be opened is
+ * left as it is. The coordinator then runs without it, and asks the other members for finished jobs.
  */
 export async function openHistory(
   directory: string,
@@ -28,8 +27,6 @@ export async function openHistory(
   const unwritten = await file.read(checkpointSlot);
   let store: HistoryStore;
   try {
-    // The jobs of version 0.1 reach up to the checkpoint only if this coordinator has never run without its history.
-    await migrateHistory(path, unwritten === undefined ? checkpointSlot : 0, modules.logger);
     store = openHistoryStore(join(path, 'blocks'));
   } catch (error) {
     const missing = joinMissing(unwritten, everything);
@@ -48,13 +45,11 @@ export async function openHistory(
 
 /** Whether the history's file is missing or empty. If that can't be told, opening the history reports the cause. */
 function isGone(directory: string): boolean {
-  return [DATA_FILES.history, DATA_FILES.releasedHistory].every((file) => {
-    try {
-      return statSync(join(directory, file)).size === 0;
-    } catch (error) {
-      return (error as NodeJS.ErrnoException).code === 'ENOENT';
-    }
-  });
+  try {
+    return statSync(join(directory, DATA_FILES.history)).size === 0;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
 }
 
 /** Leaves out the slots that the store already has, and those after the checkpoint, which are replayed from the log. */

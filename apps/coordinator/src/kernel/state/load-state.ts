@@ -3,7 +3,6 @@ import type { Slot } from '@synod/consensus';
 import type { JobsStateMachine } from '@synod/jobs';
 import type { CheckpointStore, LogStore, RecoveredLog } from '@synod/storage';
 import { replay } from '../replica/replay.js';
-import { isReleasedCheckpoint, migrateCheckpoint } from '../storage/released/checkpoint.js';
 import { restoreState } from './restore-state.js';
 import type { ReplicatedState } from './replicated-state.js';
 import type { RestoreModules } from './restore-state.js';
@@ -100,9 +99,7 @@ export async function loadCheckpoint(
   logger.info({ slot: state.slot, records: state.records }, 'loading the checkpoint of the state');
   const startedMs = clock.monotonicMs();
   try {
-    const machine = (await isReleasedCheckpoint(checkpoint))
-      ? await migrateCheckpoint(checkpoint, checkpoint, state.slot, modules)
-      : await restoreState(state, checkpoint.records(), modules);
+    const machine = await restoreState(state, checkpoint.records(), modules);
     const tookMs = Math.round(clock.monotonicMs() - startedMs);
     logger.info({ slot: state.slot, records: state.records, tookMs }, 'checkpoint of the state loaded');
     return machine;
@@ -132,8 +129,6 @@ async function loadSetAside(
     if (state.slot < fromSlot) continue;
     logger.info({ path, slot: state.slot }, 'loading a checkpoint that was set aside');
     try {
-      if (await isReleasedCheckpoint(candidate))
-        return await migrateCheckpoint(candidate, checkpoint, state.slot, modules);
       const machine = await restoreState(state, candidate.records(), modules);
       await checkpoint.replace(state, candidate.records());
       return machine;

@@ -5,8 +5,8 @@ import { assert } from '@synod/base';
 import type { Clock, Logger, Timers } from '@synod/base';
 import { UsageError } from '@synod/config';
 import type { JobsStateMachine } from '@synod/jobs';
+import { hasStoredLog, migrateDirectory } from '@synod/migrations';
 import {
-  hasStoredLog,
   isFormatted,
   openCheckpointStore,
   openLogStore,
@@ -17,6 +17,7 @@ import {
 import type { CheckpointStore, LogIdentity, LogStore } from '@synod/storage';
 import { DEFAULT_HISTORY_LIMITS } from '../history/history.js';
 import type { History, HistoryLimits } from '../history/history.js';
+import { toBlocks } from '../history/history-blocks.js';
 import { openHistory } from '../history/open-history.js';
 import type { Member } from '../members/member.js';
 import { membersOf, Roster } from '../members/roster.js';
@@ -38,8 +39,6 @@ export interface DurableOptions {
   readonly identityIfNew?: LogIdentity | undefined;
   /** Retention limits for finished jobs; default: {@link DEFAULT_HISTORY_LIMITS}. */
   readonly history?: HistoryLimits | undefined;
-  /** The highest feature level that this member supports. Below {@link SEGMENTS_LEVEL}, a new log is kept in LMDB. */
-  readonly featureLevel?: number | undefined;
   /** A log to use in place of the one in the directory. */
   readonly log?: LogStore | undefined;
 }
@@ -61,8 +60,6 @@ export interface Durable {
 
 /** The id of the consensus group. A process runs only one group. */
 export const GROUP_ID = 0;
-/** The first feature level at which every version of Synod can read a log in segments. */
-export const SEGMENTS_LEVEL = 14;
 const LOG_FORMAT_VERSION = 1;
 /**
  * How long a snapshot that was made for one member may be reused for other members. A member that receives a snapshot
@@ -94,16 +91,18 @@ export function isMember(directory: string): boolean {
 }
 
 /**
- * Opens the data directory, and formats it if it is new. Throws if the directory belongs to another node, or if the ids
- * in `initialMembers` differ from those at the first start. The members' addresses may have changed.
+ * Opens the data directory. It is formatted if it is new, and converted if it has the formats of an earlier version.
+ * Throws if the directory belongs to another node, or if the ids in `initialMembers` differ from those at the first
+ * start. The members' addresses may have changed.
  */
 export async function openDurable(
   options: DurableOptions,
   modules: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
 ): Promise<Durable> {
+  const { clock, timers, logger } = modules;
+  await migrateDirectory(options.directory, { toBlocks, withoutLog: options.log !== undefined, logger });
   await mkdir(options.directory, { recursive: true });
   const alone = [{ id: options.id, address: options.address }];
-  const { clock, timers, logger } = modules;
   for (const directory of [options.directory, ownVolume(logOf(options.directory))]) {
     if (directory === undefined || (await releaseBallastIfFull(directory)) !== 'released') continue;
     logger.error(
@@ -119,7 +118,6 @@ export async function openDurable(
         directory: logOf(options.directory),
         identityIfNew: () => options.identityIfNew ?? newIdentity(options, options.initialMembers ?? alone),
         leastIncarnation: clock.wallMs(),
-        prefersLmdb: (options.featureLevel ?? SEGMENTS_LEVEL) < SEGMENTS_LEVEL,
         logger,
       }));
     opened.push(log);

@@ -1,17 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { OLD_HISTORY_FILE } from '@synod/migrations';
 
 /** The paths of files within a data directory. libs/storage/FORMAT.md describes them. */
 export const DATA_FILES = {
   identity: 'log/identity',
   identityCopy: 'identity-copy.json',
   logLock: 'log/lock',
-  /** The log in LMDB, or its placeholder if the log is in segments. */
-  lmdbLog: 'log/log/data.mdb',
+  /** The file that makes versions before 0.4 refuse the directory. */
+  placeholder: 'log/log/data.mdb',
   checkpoint: 'image/data.mdb',
   history: 'history/blocks/data.mdb',
-  /** The history as version 0.1 stored it. */
-  releasedHistory: 'history/data.mdb',
 } as const;
 
 /**
@@ -19,6 +18,6 @@ export const DATA_FILES = {
  * leave such a file without a log.
  */
 export function hasHadLog(directory: string): boolean {
-  const { identityCopy, checkpoint, history, releasedHistory } = DATA_FILES;
-  return [identityCopy, checkpoint, history, releasedHistory].some((file) => existsSync(join(directory, file)));
+  const { identityCopy, checkpoint, history } = DATA_FILES;
+  return [identityCopy, checkpoint, history, OLD_HISTORY_FILE].some((file) => existsSync(join(directory, file)));
 }

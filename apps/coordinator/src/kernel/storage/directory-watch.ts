@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
-import { flushDirectory, hasLogSegments, lockDirectory } from '@synod/storage';
+import { flushDirectory, lockDirectory } from '@synod/storage';
 import type { FileLoss, LogStore } from '@synod/storage';
-import { logOf } from './data-directory.js';
 import { DATA_FILES } from './data-files.js';
 import { HeldFile } from './held-file.js';
 import { readIdentityCopy, writeIdentityCopy } from './identity-copy.js';
@@ -21,9 +20,7 @@ export interface DirectoryLoss {
 
 interface HeldFiles {
   readonly root: HeldFile;
-  /** The log, if it is in LMDB. A log in segments checks its own files, because they come and go. */
-  readonly lmdbLog: HeldFile | undefined;
-  /** The files of `log/` that a start creates again. */
+  /** The files of `log/` that a start creates again. The log checks its own segments, because they come and go. */
   readonly besideLog: readonly HeldFile[];
   readonly history: HeldFile | undefined;
   checkpoint: HeldFile;
@@ -49,12 +46,10 @@ export class DirectoryWatch {
   /** Call this when the stores of the data directory have been opened. */
   static async open(directory: string, modules: DirectoryWatchModules): Promise<DirectoryWatch> {
     const hold = (file: string): Promise<HeldFile> => HeldFile.open(join(directory, file));
-    const { identity, logLock, lmdbLog, history, checkpoint } = DATA_FILES;
-    const hasSegments = hasLogSegments(logOf(directory));
+    const { identity, logLock, placeholder, history, checkpoint } = DATA_FILES;
     const files = {
       root: await HeldFile.open(directory),
-      lmdbLog: hasSegments ? undefined : await hold(lmdbLog),
-      besideLog: await Promise.all([identity, logLock, ...(hasSegments ? [lmdbLog] : [])].map(hold)),
+      besideLog: await Promise.all([identity, logLock, placeholder].map(hold)),
       // A coordinator runs without a history that it can't open, and reports that elsewhere.
       history: await hold(history).catch(() => undefined),
       checkpoint: await hold(checkpoint),
@@ -102,8 +97,8 @@ export class DirectoryWatch {
   }
 
   async close(): Promise<void> {
-    const { root, lmdbLog, besideLog, checkpoint, history } = this.files;
-    for (const file of [root, lmdbLog, ...besideLog, checkpoint, history]) await file?.close();
+    const { root, besideLog, checkpoint, history } = this.files;
+    for (const file of [root, ...besideLog, checkpoint, history]) await file?.close();
   }
 
   private async putBack(file: HeldFile): Promise<void> {
@@ -143,10 +138,10 @@ export class DirectoryWatch {
   }
 
   private async findLoss(): Promise<DirectoryLoss | undefined> {
-    const { root, lmdbLog, besideLog, checkpoint, history } = this.files;
+    const { root, besideLog, checkpoint, history } = this.files;
     // The log is checked last, so that a removal of everything during this check counts as the loss of the log.
     const fileLoss = await firstLoss([...besideLog, checkpoint, history]);
-    const logLoss = (await firstLoss([root, lmdbLog])) ?? (await this.modules.log.findLostSegment?.());
+    const logLoss = (await root.findLoss()) ?? (await this.modules.log.findLostSegment?.());
     const loss = logLoss ?? fileLoss;
     if (loss === undefined) return undefined;
     return {

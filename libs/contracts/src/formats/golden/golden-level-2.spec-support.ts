@@ -1,8 +1,8 @@
-import type { CommandEnvelope, ExecTask, HttpTask, JobSpec } from '@synod/jobs';
+import type { ExecTask, HttpTask, JobSpec } from '@synod/jobs';
 import { golden } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 
-// The exact bytes of the log commands and checkpoint records added in feature level 2. See golden.spec-support.ts.
+// The exact bytes of the log commands added in feature level 2. See golden.spec-support.ts.
 
 const HTTP: HttpTask = {
   kind: 'http',
@@ -132,42 +132,4 @@ export const GOLDEN_LEVEL_2_COMMANDS: readonly GoldenCommand[] = [
       '"fencingToken":{"generation":1,"counter":1},"finishedAtMs":5,' +
       '"end":{"outcome":"lost","signal":"","message":"drained","result":"","stdoutTail":"","stderrTail":""}}]}',
   ),
-];
-
-/** Returns the commands' envelopes with consecutive sequence numbers, so that they can be applied as one log. */
-export function numbered(commands: readonly GoldenCommand[]): CommandEnvelope[] {
-  const origin = { nodeId: 'c1', incarnation: 3, acknowledgedBelow: 1 };
-  return commands.map(({ envelope }, at) => ({ ...envelope, origin: { ...origin, sequence: at + 1 } }));
-}
-
-/** The checkpoint after applying {@link GOLDEN_LEVEL_2_COMMANDS}. */
-export const GOLDEN_LEVEL_2_CHECKPOINT: readonly { readonly key: string; readonly text: string }[] = [
-  { key: 'c', text: '[8,0,1,1763800000000,2,0,2]' },
-  {
-    key: 'j/j0000000000030000',
-    text:
-      '["ready",4,1763800000000,null,0,false,"",0,"p",[["http","POST","https://example.org/h?a=1",{"X-A":"b"},"aGk=",' +
-      '[[200,204]],30000,2],"default",{},{},"leastLoaded","","oneLiveHolder",10000,0,5000,10],[[1,1,1,"w1",2,"lost",1' +
-      '763800000000,null,5,[null,"","drained","","",""],true]],1]',
-  },
-  {
-    key: 'j/j0000000000030001',
-    text:
-      '["assigned",3,1763800000000,null,0,false,"",0,"p",[["exec","c",[],{},"","","",[23,[["nofile",64,-1]],1048576,1' +
-      '50,9,"prefer"]],"default",{},{},"leastLoaded","","oneLiveHolder",10000,0,5000,10],[[1,1,2,"w1",2,"assigned",17' +
-      '63800000000,null,null,null,true]]]',
-  },
-  { key: 'r/c1/00000000001', text: '[3,"featureLevelSet",2]' },
-  { key: 'r/c1/00000000002', text: '[3,"agentSessionOpened"]' },
-  { key: 'r/c1/00000000003', text: '[3,"submittedRange",3,0,2,false]' },
-  { key: 'r/c1/00000000004', text: '[3,"jobsAssigned","00"]' },
-  { key: 'r/c1/00000000005', text: '[3,"workerSchedulingSet"]' },
-  { key: 'r/c1/00000000006', text: '[3,"workerEvicted",2]' },
-  { key: 'r/c1/00000000007', text: '[3,"workerSchedulingSet"]' },
-  { key: 'r/c1/00000000008', text: '[3,"attemptsReported","1"]' },
-  { key: 's/c1', text: '[3,1,8]' },
-  {
-    key: 'w/w1',
-    text: '[2,{},4,true,[],"1","a","online","c1",1763800000000,0,true,"draining",1763800000000,null,"r"]',
-  },
 ];

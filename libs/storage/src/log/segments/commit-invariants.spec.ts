@@ -1,8 +1,8 @@
 import { ballotOf, entryOf, identityOf, newDirectory, removeDirectories } from '../../storage.spec-support.js';
 import { encodeEntry } from '../entry-record.js';
 import { segmentsOf } from '../segment-directory.js';
-import { newLogState } from '../stored-log.js';
-import type { LogState } from '../stored-log.js';
+import { newLogState } from '../log-state.js';
+import type { LogState } from '../log-state.js';
 import { SegmentLog } from './segment-log.js';
 import { commitsOf } from './segments.spec-support.js';
 

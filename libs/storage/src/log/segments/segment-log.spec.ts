@@ -1,9 +1,25 @@
-import { copyFileSync, readdirSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import type { LogWrite } from '@synod/consensus';
-import { accept, ballotOf, factsOf, newDirectory, removeDirectories, textOf } from '../../storage.spec-support.js';
-import { hasLmdbLog } from '../lmdb/lmdb-log-open.js';
-import { segmentsOf } from '../segment-directory.js';
+import {
+  accept,
+  ballotOf,
+  factsOf,
+  identityOf,
+  newDirectory,
+  removeDirectories,
+  textOf,
+} from '../../storage.spec-support.js';
+import { placeholderOf, segmentsOf } from '../segment-directory.js';
 import { BLOCK_BYTES, SECTOR_BYTES } from './sectors.js';
 import {
   appendAndCrash,
@@ -236,7 +252,29 @@ describe('a log of several segments', () => {
     await expect(openLog(directory)).rejects.toMatchObject({ code: 'storeDamaged' });
   });
 
-  test('the reader of logs in LMDB, which earlier versions have, refuses it as another version', () => {
-    expect(factsOf(() => hasLmdbLog(subject))).toMatchObject({ found: 'an LMDB file of another version' });
+  test('a damaged or missing placeholder is written again, but a second log in its place is refused', async () => {
+    const directory = copyOf(subject);
+    const placeholder = readFileSync(placeholderOf(directory));
+    rmSync(join(directory, 'log'), { recursive: true });
+    await contentsOf(directory);
+    expect(readFileSync(placeholderOf(directory))).toEqual(placeholder);
+    writeFileSync(placeholderOf(directory), Buffer.alloc(8_192, 1));
+    await expect(openLog(directory)).rejects.toMatchObject({ code: 'storeDamaged' });
+  });
+
+  test('the identity file is written again when damaged, and refused when it is of another storage id', async () => {
+    const directory = copyOf(subject);
+    const file = join(directory, 'identity');
+    const right = readFileSync(file);
+    for (const damaged of [Buffer.alloc(0), Buffer.from('{')]) {
+      writeFileSync(file, damaged);
+      await contentsOf(directory);
+      expect(readFileSync(file)).toEqual(right);
+    }
+    writeFileSync(file, JSON.stringify(identityOf('other')));
+    await expect(openLog(directory)).rejects.toMatchObject({ code: 'unsupportedFormat' });
+    rmSync(file);
+    await contentsOf(directory);
+    expect(readFileSync(file)).toEqual(right);
   });
 });

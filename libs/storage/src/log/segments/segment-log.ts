@@ -10,7 +10,7 @@ import { encodeEntry } from '../entry-record.js';
 import type { EncodedEntry } from '../entry-record.js';
 import type { LogSegment } from '../log-store.js';
 import type { SlotState } from '../recovery.js';
-import type { LogState, StoredLog } from '../stored-log.js';
+import type { LogState } from '../log-state.js';
 import { encodeCommit, nextPlace, SEGMENT_FORMAT_VERSION } from './commit-format.js';
 import type { Commit, Identities, Summary } from './commit-format.js';
 import { assertValidCommit } from './commit-invariants.js';
@@ -32,7 +32,7 @@ const MAX_REPORTED_SLOTS = 20;
  * The log in segment files. A commit is one synchronous write into preallocated space. segment-scan.ts explains the
  * design.
  */
-export class SegmentLog implements StoredLog {
+export class SegmentLog {
   readonly #space: SegmentSpace;
   readonly #index: SlotIndex;
   readonly #logId: number;
@@ -43,6 +43,7 @@ export class SegmentLog implements StoredLog {
   #status: 'ready' | 'writing' | 'closed' = 'ready';
 
   private constructor(
+    /** The state that the last commit wrote. */
     public state: LogState,
     space: SegmentSpace,
     index: SlotIndex,
@@ -91,6 +92,7 @@ export class SegmentLog implements StoredLog {
     if (entries.size > 0) await this.commit(this.state, entries);
   }
 
+  /** True if another commit would delete a trimmed segment. */
   get hasGarbage(): boolean {
     return this.#firstNeededSegment(this.state.trimmedThroughSlot) > this.#space.firstNumber;
   }
@@ -99,6 +101,7 @@ export class SegmentLog implements StoredLog {
     return this.#space.sizeBytes;
   }
 
+  /** The files that trimming can delete, oldest first. */
   filledSegments(): readonly LogSegment[] {
     let throughSlot = 0;
     return this.#space.filledFiles.map(({ number, sizeBytes }) => {
@@ -108,14 +111,20 @@ export class SegmentLog implements StoredLog {
     });
   }
 
+  /** Says what is known about an untrimmed slot, without reading its entry. */
   stateOf(slot: Slot): SlotState {
     return this.#index.stateOf(slot);
   }
 
+  /** Reads an untrimmed slot. Returns undefined if it is empty, and 'unknown' if its record is damaged. */
   read(slot: Slot): AcceptedEntry | 'unknown' | undefined {
     return this.#index.read(slot);
   }
 
+  /**
+   * Atomically replaces the state and adds the entries, which must lie in the new state's range of slots. Resolves when
+   * both are durable. Only one commit may run at a time, and none after a failed one.
+   */
   async commit(state: LogState, entries: ReadonlyMap<Slot, EncodedEntry>): Promise<void> {
     assert(this.#status === 'ready', 'a commit needs an open log whose previous commit has succeeded');
     this.#status = 'writing';

@@ -35,7 +35,7 @@ import type { Slot } from '@synod/consensus';
 import { storeDamaged, unsupportedFormat } from '../../storage-error.js';
 import type { StorageError } from '../../storage-error.js';
 import { entryMatches } from '../entry-record.js';
-import type { LogState } from '../stored-log.js';
+import type { LogState } from '../log-state.js';
 import { decodeCommit, isSamePlace, nextPlace, summaryRecordAt } from './commit-format.js';
 import type { Commit, Place, Identities, Summary } from './commit-format.js';
 import {

@@ -196,8 +196,8 @@ describe('a log archive', () => {
     }
     await earlier.close();
     const settings = bench.archive.settings;
-    const { released } = await openLogArchive({ directory, clusterId: 'k1', settings, redisUrl: undefined });
-    const archive = bench.open({ released });
+    const { old } = await openLogArchive({ directory, clusterId: 'k1', settings, redisUrl: undefined });
+    const archive = bench.open({ old });
     await archive.removeJobs(['j2']);
     await archive.prune();
     expect(await bench.read('j1')).toMatchObject({ stdout: Buffer.from('earlier'), complete: true });

@@ -83,7 +83,7 @@ export class LogArchive {
     this.cancelDiskCheck?.();
     for (const { refusal } of this.copies.values()) refusal.abort();
     await this.lastTurn;
-    await Promise.all([this.stores.store.close(), this.stores.released?.close()]);
+    await Promise.all([this.stores.store.close(), this.stores.old?.close()]);
   }
 
   /** Resolves when the index lists all stored logs. */
@@ -105,9 +105,12 @@ export class LogArchive {
 
   /** Yields a log from the given positions. Returns false if the copy is partial or missing. */
   async *read(id: LogId, from: LogPositions, endsOnly = false): Chunks {
-    const { store, released } = this.stores;
+    const { store, old } = this.stores;
     const log = await store.manifest(id);
-    if (log === undefined) return released === undefined ? false : yield* released.read(id, from, endsOnly);
+    if (log === undefined) {
+      const oldLog = await old?.find(id.jobId, id.attempt);
+      return oldLog === undefined ? false : yield* readChunks(oldLog, from, endsOnly);
+    }
     const { complete, pieces: ends, lastBytes } = log;
     const piece = (index: number) => this.checkedPiece(log, index);
     return yield* readChunks({ complete, ends, lastBytes, piece }, from, endsOnly);
@@ -137,7 +140,7 @@ export class LogArchive {
     for (const { jobId, refusal } of this.copies.values()) if (removed.has(jobId)) refusal.abort();
     await this.inTurn(async () => {
       await this.removeNow(jobIds.flatMap((jobId) => this.index.ofJob(jobId)));
-      await this.stores.released?.remove(jobIds);
+      await this.stores.old?.remove(jobIds);
     });
   }
 
@@ -149,7 +152,7 @@ export class LogArchive {
     for (const copy of this.copies.values()) if (isCleared(copy)) copy.refusal.abort();
     await this.inTurn(async () => {
       await this.removeNow(this.index.ofJob(jobId).filter(isCleared));
-      await this.stores.released?.remove([jobId]);
+      await this.stores.old?.remove([jobId]);
     });
   }
 
@@ -162,7 +165,7 @@ export class LogArchive {
     return this.inTurn(async () => {
       if (this.isShared) await this.load();
       await this.makeRoom(0);
-      await this.stores.released?.prune({
+      await this.stores.old?.prune({
         finishedBeforeMs: Math.max(0, this.modules.agingClock.wallMs() - this.settings.keptForMs),
         maxBlobBytes: Math.max(0, this.settings.maxBytes - this.index.bytes),
       });
@@ -240,7 +243,7 @@ export class LogArchive {
     const { component, timers } = this.modules;
     try {
       await this.inTurn(async () => {
-        if (!(await this.makeRoom(0))) await this.stores.released?.giveWay();
+        if (!(await this.makeRoom(0))) await this.stores.old?.giveWay();
       });
     } catch (error) {
       component.fail(error, 'could not keep the log archive within its limits');
