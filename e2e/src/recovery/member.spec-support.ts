@@ -81,8 +81,8 @@ export class Member {
   }
 }
 
-export async function withMember(size: number, use: (member: Member) => Promise<void>, coordinatorArgs: string[] = []) {
-  const cluster = await LocalCluster.start({ coordinators: size, agents: 0, coordinatorArgs });
+export async function withMember(size: number, use: (member: Member) => Promise<void>) {
+  const cluster = await LocalCluster.start({ coordinators: size, agents: 0 });
   try {
     const member = new Member(cluster);
     const worker = new SynodWorker({ addresses: cluster.addresses, handlers: { finish: () => 'done' } });

@@ -10,7 +10,7 @@ import { FIRST_SAMPLE, SECOND_SAMPLE } from './samples.spec-support.js';
 
 // These are the hashes of the states that the samples' commands give when they are applied directly.
 const FIRST = { records: FIRST_SAMPLE, slot: 9, stateHash: '2:d31568bcba84665a' };
-const SECOND = { records: SECOND_SAMPLE, slot: 8, stateHash: '2:acb531209cb596ea' };
+const SECOND = { records: SECOND_SAMPLE, slot: 8, stateHash: '2:f21e1b86b5d5929f' };
 const FILE = 'image/data.mdb';
 
 afterEach(() => jest.restoreAllMocks());

@@ -4,7 +4,7 @@ import type { Slot } from '@synod/consensus';
 import type { RecoveredLog } from '@synod/storage';
 import { encodeEntry, getBytes, seal, uint64Key } from '@synod/storage/internals';
 import type { EncodedEntry, WriteSink } from '@synod/storage/internals';
-import { LMDB_LOG, LOG_FILE, openLog, removeDirectories, unpack } from '../directories.spec-support.js';
+import { LMDB_LOG, LOG_FILE, migrate, openLog, removeDirectories, unpack } from '../directories.spec-support.js';
 import { MANIFEST_KEY, PEERS_KEY, PROMISE_KEY } from './head-records.js';
 import { openLogEnvironment } from './lmdb-log-open.js';
 import type { LogEnvironment } from './lmdb-log-open.js';
@@ -154,17 +154,17 @@ test.each([
   ['empty', () => truncateSync(file)],
   ['cut short', () => truncateSync(file, 5_000)],
   ['all zeros', () => writeFileSync(file, Buffer.alloc(40_960))],
-  [
-    'a new LMDB file',
-    () => {
-      rmSync(file);
-      return openLogEnvironment(join(directory, 'log')).close();
-    },
-  ],
 ])('a formatted directory whose log is %s is never formatted again', async (_what, breakLog) => {
   writeFileSync(join(directory, 'log/identity'), JSON.stringify({ storageId: 'storage-of-c1' }));
-  await breakLog();
+  breakLog();
   await expect(recovered()).rejects.toMatchObject({ name: 'StorageError' });
+});
+
+test('a formatted directory whose log is an LMDB file without records is never formatted again', async () => {
+  writeFileSync(join(directory, 'log/identity'), JSON.stringify({ storageId: 'storage-of-c1' }));
+  rmSync(file);
+  await openLogEnvironment(join(directory, 'log')).close();
+  await expect(migrate(directory)).rejects.toMatchObject({ code: 'storeDamaged' });
 });
 
 test.each([0, 1])(

@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { join } from 'node:path';
 import { decodeCommands, decodeStateRecord } from '@synod/contracts';
 import { beginJobsRestore, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { JobsStateMachine } from '@synod/jobs';
@@ -12,17 +11,8 @@ import { recoverState } from '../state/load-state.js';
 import { ReplicatedState } from '../state/replicated-state.js';
 import { openDurable } from './data-directory.js';
 import type { Durable } from './data-directory.js';
+import { writeOldDirectory } from './old-directory.spec-support.js';
 import { newMachine } from '../replica/replication.js';
-
-// A data directory that version 0.1 wrote until it was killed: a checkpoint, and a log that continues after it. The
-// jobs were submitted with the CLI of that version.
-const STORED = join(__dirname, '../../../../../libs/migrations/testdata/data-0.1');
-const FILES = {
-  'log/identity': 'identity.gz',
-  'log/log/data.mdb': 'log.mdb.gz',
-  'image/data.mdb': 'image.mdb.gz',
-  'history/data.mdb': 'history.mdb.gz',
-};
 
 describe('a data directory of version 0.1', () => {
   let directory: string;
@@ -41,10 +31,7 @@ describe('a data directory of version 0.1', () => {
 
   beforeEach(async () => {
     directory = mkdtempSync(join(tmpdir(), 'synod-old-'));
-    for (const [path, file] of Object.entries(FILES)) {
-      mkdirSync(dirname(join(directory, path)), { recursive: true });
-      writeFileSync(join(directory, path), gunzipSync(readFileSync(join(STORED, file))));
-    }
+    writeOldDirectory(directory);
     await open();
   });
 
