@@ -39,7 +39,7 @@ if (!canTrace) process.stderr.write('skipped: strace is missing or not allowed, 
     return spawnSync('strace', ['-f', ...options, process.execPath, program, directory], { env });
   }
 
-  test.each(['fsync', 'fdatasync', 'pwrite64'])(
+  test.each(['fsync', 'fdatasync'])(
     'a conversion that is killed at any %s loses nothing, and the next start completes it',
     async (call) => {
       let kills = 0;

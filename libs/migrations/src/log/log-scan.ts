@@ -62,10 +62,17 @@ function markDamaged(digest: SlotDigest, environment: LogEnvironment, manifest: 
   for (const slot of slotsOf(digest.block, manifest)) {
     const state = digest.stateOf(slot);
     if (state === SLOT_UNKNOWN) continue;
-    const bytes = readSafely(() => getBytes(environment.trees.entries, uint64Key(slot)));
+    const bytes = readSafely(() => peekEntry(environment, slot));
     const fits = state === SLOT_HELD ? entryMatches(bytes, slot, digest.checksumOf(slot)) : bytes === undefined;
     if (!fits) digest.markUnknown(slot);
   }
+}
+
+/** Returns a slot's record without copying it. The bytes are valid only until the next read. */
+function peekEntry({ trees }: LogEnvironment, slot: Slot): Buffer | undefined {
+  const shared = trees.entries.getBinaryFast(uint64Key(slot));
+  // LMDB overrides the `length` of its buffer, which is really longer than the record.
+  return shared?.subarray(0, shared.length);
 }
 
 /**
