@@ -1,6 +1,5 @@
 import { VERSION } from '@synod/base';
 import { backupPassphrase, restrictDirectory, rpcSecurity } from '@synod/config';
-import { FIRST_FEATURE_LEVEL, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { createLogger, standardError, systemClock, systemTimers } from '@synod/observability';
 import type { AppContext, RunningApp } from '@synod/observability';
 import { checkOwnIdentity, followCertificate, httpsCredentials, serverCredentials } from '@synod/rpc';
@@ -34,6 +33,7 @@ import {
   initialMembers,
   joining,
   recovering,
+  supportedLevel,
   trimOptions,
 } from './options.js';
 
@@ -49,6 +49,7 @@ export async function bootstrap(
   const members = initialMembers(options.initialMembers, options.id);
   const address = options.advertise ?? options.listen;
   checkAdvertised(members ?? [], address);
+  const featureLevel = supportedLevel(options);
   checkStore(options);
   checkStores(options);
   const security = rpcSecurity(options);
@@ -76,7 +77,6 @@ export async function bootstrap(
   const timers = systemTimers;
   const problem = restrictDirectory(directory);
   if (problem !== undefined) logger.warn({ problem }, 'the data directory is open to others');
-  const featureLevel = Math.max(FIRST_FEATURE_LEVEL, Math.min(options.featureLevelMax, MAX_FEATURE_LEVEL));
   const durable = await openMember({
     clock,
     timers,

@@ -22,6 +22,7 @@ import type { Components } from './kernel/components/components.js';
 import { guardedMetrics } from './kernel/components/guarded-metrics.js';
 import { CoordinatorKernel, logFailures } from './kernel/coordinator-kernel.js';
 import type { ProcessStatus } from './kernel/coordinator-kernel.js';
+import { watchPeers } from './kernel/members/peer-checks.js';
 import { processMemory } from './kernel/memory/process-memory.js';
 import { DataVolumes } from './kernel/replica/data-volumes.js';
 import type { Die } from './kernel/replica/replica-host.js';
@@ -80,6 +81,7 @@ export class Coordinator {
   private readonly webhookServer: HttpServer | undefined;
   private readonly startup: StartupProgress;
   private stopStartupChecks: CancelTimer | undefined;
+  private stopWatchingPeers: CancelTimer | undefined;
   private started = false;
   private stopping: Promise<void> | undefined;
   private boundHttp: string | undefined;
@@ -184,7 +186,7 @@ export class Coordinator {
    */
   async start(listen: string): Promise<string> {
     const { kernel, http } = this;
-    const { durable, address, directory, die, logger } = this.options;
+    const { durable, address, directory, security, die, logger } = this.options;
     await this.disk.start(this.kernel.replication.trimLog);
     // Start the HTTP server first, so that it answers health checks while the replicated state loads. Loading may take
     // a while.
@@ -197,7 +199,7 @@ export class Coordinator {
     await kernel.prepareFeatures();
     const bound = await this.grpc.listen(listen);
     const tokenAddress = await this.tokenGrpc?.listen(this.options.tokenAddress ?? '');
-    const { host } = kernel.replication;
+    const { host, levelGate } = kernel.replication;
     this.transport.start({
       disconnected: (peer) => host.peerDisconnected(peer),
       received: (message) => host.receive(message),
@@ -208,6 +210,16 @@ export class Coordinator {
     this.started = true;
     this.descriptors.start();
     this.followStartup();
+    this.stopWatchingPeers = watchPeers({
+      directory,
+      clusterId: kernel.identity.clusterId,
+      roster: durable.roster,
+      levelGate,
+      security,
+      timers: kernel.timers,
+      logger,
+      die,
+    });
     this.leaderHints.start(() => {
       for (const server of [this.grpc, this.tokenGrpc]) {
         server?.setServing(LEADER_HEALTH_NAME, this.leaderHints.invitesCallers);
@@ -249,6 +261,7 @@ export class Coordinator {
 
   private async stopOnce(): Promise<void> {
     this.stopStartupChecks?.();
+    this.stopWatchingPeers?.();
     this.leaderHints.stop();
     this.descriptors.stop();
     const { kernel } = this;

@@ -11,6 +11,7 @@ import { foundGroup } from './features/join/found-group.js';
 import type { FoundingModules } from './features/join/found-group.js';
 import { joinGroup } from './features/join/join-group.js';
 import { firstStart, forgetFirstStart } from './kernel/members/first-start.js';
+import { checkPeersAtStart } from './kernel/members/peer-checks.js';
 import { restoreModules } from './kernel/snapshots/catch-up.js';
 import { closeDurable, isMember, openDurable } from './kernel/storage/data-directory.js';
 import type { Durable, DurableOptions } from './kernel/storage/data-directory.js';
@@ -56,6 +57,7 @@ async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
   const undone = await undoUnfinished(directory, restore !== undefined);
   if (undone !== undefined)
     options.logger.warn({ what: undone }, 'the last start was interrupted: its changes were rolled back');
+  await checkPeersAtStart({ directory, members, joinAddresses: joinAddresses(options), security: options.security });
   await checkLogIsOwn(directory);
   if (recovery !== undefined) {
     return recoverGroup({ ...storage, ...recovery, initialMembers: members, access: options.access }, options);
@@ -84,6 +86,11 @@ async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
   // A member that has lost its log has now joined under a new identity.
   await removeIdentityCopy(directory);
   return openDurable({ ...storage, id: identityIfNew.nodeId, identityIfNew }, options);
+}
+
+function joinAddresses({ id, joining, autoJoin, members = [] }: OpenMemberOptions): readonly string[] {
+  if (!autoJoin) return joining?.join ?? [];
+  return members.filter((member) => member.id !== id).map(({ address }) => address);
 }
 
 /** Picks the options that concern the data directory. */

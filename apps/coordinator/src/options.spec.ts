@@ -1,4 +1,12 @@
-import { checkAdvertised, COORDINATOR_OPTIONS, httpAddress, initialMembers, recovering } from './options.js';
+import { MAX_FEATURE_LEVEL, MIN_SERVING_LEVEL } from '@synod/jobs';
+import {
+  checkAdvertised,
+  COORDINATOR_OPTIONS,
+  httpAddress,
+  initialMembers,
+  recovering,
+  supportedLevel,
+} from './options.js';
 
 const codeOf = (act: () => unknown): string => {
   try {
@@ -15,6 +23,13 @@ describe('options of a coordinator', () => {
     const options = COORDINATOR_OPTIONS.parse([], {});
     expect(options).toMatchObject({ id: 'c1', listen: '127.0.0.1:7401', nodeStore: 'embedded' });
     expect(initialMembers(options.initialMembers, options.id)).toBeUndefined();
+  });
+
+  it('--feature-level-max holds a coordinator at the serving level, and is refused below it', () => {
+    expect(supportedLevel(COORDINATOR_OPTIONS.parse([], {}))).toBe(MAX_FEATURE_LEVEL);
+    expect(supportedLevel({ featureLevelMax: MIN_SERVING_LEVEL })).toBe(MIN_SERVING_LEVEL);
+    const tooLow = { featureLevelMax: MIN_SERVING_LEVEL - 1 };
+    expect(codeOf(() => supportedLevel(tooLow))).toBe('outOfRange feature-level-max');
   });
 
   it('members are the same list whatever their order', () => {

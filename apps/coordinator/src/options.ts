@@ -9,6 +9,7 @@ import {
   UsageError,
   ZOOKEEPER_OPTIONS,
 } from '@synod/config';
+import { MAX_FEATURE_LEVEL, MIN_SERVING_LEVEL } from '@synod/jobs';
 import { isLoopback, isWildcardHost, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { ACCESS_OPTIONS } from './api/access/access-options.js';
@@ -151,7 +152,8 @@ export const COORDINATOR_OPTIONS = defineOptions({
     featureLevelMax: option.integer({
       summary:
         'Highest feature level that this member reports as supported. New behaviour starts when all members support it. ' +
-        'To keep an upgrade reversible, set it to the cluster’s current level on every member until all run the new version',
+        'To keep an upgrade reversible, set it to the cluster’s current level on every member until all run the new version. ' +
+        `A level below ${MIN_SERVING_LEVEL} is refused`,
       unit: 'level',
       min: 1,
       max: 1_000_000,
@@ -203,6 +205,16 @@ export function trimOptions(options: { readonly logKeptSlots: number; readonly l
   const { logKeptSlots: keptSlots, logKeptMib } = options;
   const stepSlots = Math.min(DEFAULT_TRIM_OPTIONS.stepSlots, Math.ceil(keptSlots / 20));
   return { ...DEFAULT_TRIM_OPTIONS, keptSlots, keptBytes: logKeptMib * MIB, stepSlots };
+}
+
+/** The highest feature level that this coordinator reports. Throws UsageError if it could not serve at that level. */
+export function supportedLevel({ featureLevelMax }: { readonly featureLevelMax: number }): number {
+  if (featureLevelMax >= MIN_SERVING_LEVEL) return Math.min(featureLevelMax, MAX_FEATURE_LEVEL);
+  throw new UsageError(
+    { code: 'outOfRange', option: 'feature-level-max' },
+    `--feature-level-max ${featureLevelMax} is too low, because this version serves only from level ${MIN_SERVING_LEVEL}: ` +
+      `leave the flag out, or set it to ${MIN_SERVING_LEVEL}. In a running cluster of 0.8, first restart each coordinator of 0.8 that way`,
+  );
 }
 
 /** The validated options for joining a group, or undefined without `--join`. */

@@ -371,6 +371,7 @@ export { MAX_TASK_SECRETS_BYTES } from './model/records/secrets/named-secret.js'
 export { NAMED_SECRETS_LEVEL, RESUMED_BULK_LEVEL, WRITE_IDENTITIES_LEVEL } from './model/records/feature-levels.js';
 export { unavailableSecretText } from './services/secrets/grants.js';
 export { isSecretsPage, secretsOfPage } from './checkpoints/secrets-pages.js';
+export { MEMBERS_KEY_PREFIX, membersOfPage } from './checkpoints/members-page.js';
 export type { SecretsView } from './services/secrets/secrets-view.js';
 export { isAuditPage } from './model/tables/audit-table.js';
 export { answersRecalls, MAX_PREFETCHED, prefetchLimit } from './services/placement/prefetch.js';

@@ -54,7 +54,7 @@ export { writeSnapshot } from './snapshot-writer.js';
 export { openSpool } from './spool.js';
 export type { Spool, SpoolEntry } from './spool.js';
 export { StorageError } from './storage-error.js';
-export { readCheckpointOwner } from './checkpoint-owner.js';
+export { readCheckpointOwner, readCheckpointRecord } from './checkpoint-peek.js';
 export { findFileLoss } from './file-presence.js';
 export type { FileLoss } from './file-presence.js';
 export { flushDirectory, renameDurably, replaceDurably } from './durable-file.js';

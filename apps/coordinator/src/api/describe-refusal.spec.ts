@@ -10,7 +10,7 @@ function leadershipView(leader: string | undefined, ...silentMs: readonly number
     return { nodeId: `c${String(index + 2)}`, learner: false, heardAtMs: NOW_MS - ms, unfitReason: '' };
   });
   const replica = { peers, unfitReason: 'clock' } as unknown as ReplicaStatus;
-  return { nodeId: 'c1', leader, replica, nowMs: NOW_MS };
+  return { nodeId: 'c1', leader, featureLevel: 18, replica, nowMs: NOW_MS };
 }
 
 const overloaded = new RequestRefusedError({ code: 'overloaded', retryAfterMs: 500 });
@@ -32,6 +32,12 @@ describe('a coordinator whose queues are full', () => {
     const described = describeRefusal(overloaded, () => leadershipView(undefined, 100, 9_000));
     expect(described).toMatchObject({ status: 'UNAVAILABLE', retryAfterMs: 500 });
     expect(described?.message).toContain('c1: clock off, c3: not heard for 9 s');
+  });
+
+  it('says that requests wait for the feature level, if a leader is there but has not raised it yet', () => {
+    const timedOut = new RequestRefusedError({ code: 'noLeader', retryAfterMs: 500 });
+    const described = describeRefusal(timedOut, () => ({ ...leadershipView('c2', 100, 100), featureLevel: 13 }));
+    expect(described?.message).toContain('the state is at feature level 13');
   });
 
   it('counts members with full disks as unavailable', () => {

@@ -2,12 +2,13 @@ import type { NodeId } from '@synod/consensus';
 import { describeError, RequestRefusedError } from '@synod/contracts';
 import type { StatusDescription } from '@synod/wire';
 import type { Kernel } from '../kernel/kernel.js';
+import { whyLevelTooLow } from '../kernel/leadership/level-gate.js';
 import { reachesMajority } from '../kernel/member-status.js';
 import type { OwnStatus } from '../kernel/member-status.js';
 import { whyNoLeader } from '../kernel/replica/fitness.js';
 import { explainUnknownJob } from './unknown-job.js';
 
-export interface LeadershipView extends Pick<OwnStatus, 'leader' | 'replica' | 'nowMs'> {
+export interface LeadershipView extends Pick<OwnStatus, 'leader' | 'featureLevel' | 'replica' | 'nowMs'> {
   readonly nodeId: NodeId;
 }
 
@@ -23,7 +24,8 @@ export function describeRefusal(error: unknown, leadershipView: () => Leadership
   const hasLeader = own.leader !== undefined && reachesMajority(own);
   if (hasLeader && described.reason !== 'NO_LEADER') return described;
   const status = described.reason === 'OVERLOADED' ? (describeError(NO_LEADER) ?? described) : described;
-  const why = whyNoLeader(own.nodeId, own.replica, own.nowMs);
+  const levelProblem = hasLeader ? whyLevelTooLow(own.featureLevel) : undefined;
+  const why = levelProblem ?? whyNoLeader(own.nodeId, own.replica, own.nowMs);
   return why === '' ? status : { ...status, message: `${status.message} As ${own.nodeId} sees it: ${why}.` };
 }
 
@@ -35,6 +37,7 @@ export function errorDescriber(kernel: Kernel): DescribeError {
     const status = describeRefusal(error, () => ({
       nodeId: kernel.identity.nodeId,
       leader: kernel.leadership.leader,
+      featureLevel: kernel.view.featureLevel,
       replica: kernel.replicaStatus(),
       nowMs: kernel.clock.monotonicMs(),
     }));

@@ -190,7 +190,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     const limits = new VoterLimits(view, roster);
     this.memory = options.memory;
     this.memoryLimits = limits;
-    this.memoryCheck = new MemoryCheck({ view, limits, roster, reads, propose: replication.propose });
+    this.memoryCheck = new MemoryCheck({ view, limits, reads, propose: replication.propose });
     const pendingBytes = () => replication.gateway.depth.bytes;
     const checkpointSetback = () => replication.checkpointWriter.setback;
     this.workingMemory = new WorkingMemory({ view, limits, pendingBytes, checkpointSetback, timers });
@@ -215,6 +215,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       {
         isServing: () => replication.host.serving,
         isHeld: () => this.view.hold !== undefined,
+        hasServingLevel: () => replication.levelGate.isOpen,
       },
       timers,
     );
@@ -326,9 +327,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.leaderTasks.add([this.replication.featureLevels], this.components.get('cluster'));
     for (const feature of features) this.leaderTasks.add(feature.leaderTasks ?? [], this.componentOf(feature));
     this.leadership.onChange(() => this.leaderTasks.update());
-    // A cluster that was restored from a backup starts paused, and some of the leader's background tasks don't run
-    // until an operator runs `synod cluster release`. That command arrives as a log entry, so check after each entry
-    // whether the tasks can start.
+    // Leader tasks wait for the feature level to rise, and after a restore some wait for `synod cluster release`. Both
+    // arrive as log entries, so check after each entry whether the tasks can start.
     this.onApplied(() => this.leaderTasks.update());
   }
 
@@ -431,7 +431,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
 
   /** Fails the waiting reads and commands, and then stops the replica. */
   stopReplica(): void {
-    const { reads, gateway, comparison, link, host } = this.replication;
+    const { levelGate, reads, gateway, comparison, link, host } = this.replication;
+    levelGate.stop();
     reads.stop();
     gateway.stop();
     comparison.stop();
@@ -473,6 +474,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
    */
   private refuseRequests(): void {
     for (const feature of this.features) this.componentOf(feature).run(() => feature.removed?.());
+    this.replication.levelGate.stop();
     this.replication.reads.stop();
     this.replication.gateway.stop();
   }

@@ -5,6 +5,7 @@ import type { DeathCause } from './replica/replica-host.js';
 /**
  * Exit statuses of a coordinator that must stop, in addition to the usual 0 to 2.
  *
+ * - 2: as for a wrong flag, the operator must act first, because other members run an outdated version.
  * - 3: the log is lost, or the group knows this node id with a different or newer data directory, or has continued
  *   without this member. A process supervisor should not restart the coordinator.
  * - 4: this member's state differs from the majority's.
@@ -12,6 +13,7 @@ import type { DeathCause } from './replica/replica-host.js';
 export const EXIT_STATUS = {
   removed: 0,
   fileLost: 1,
+  outdatedPeers: 2,
   logLost: 3,
   storageIdRefused: 3,
   oldCopy: 3,
@@ -76,6 +78,8 @@ export function advice({ nodeId, directory, reason, cause, slot }: Death): strin
       return `${reason}. Its log entries are intact: start it again, and change nothing inside ${directory}`;
     case 'programOutdated':
       return `${reason} Its data directory is intact`;
+    case 'outdatedPeers':
+      return `${reason}. Its data directory is intact`;
     case 'entryFailed':
       return (
         `${reason}. Keep this log output and report it. If this slot stops the whole cluster, run ` +

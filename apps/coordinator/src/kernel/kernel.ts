@@ -27,12 +27,16 @@ import type { SteadyClock } from './time/steady-clock.js';
 
 /** This coordinator's view of the group's leadership. */
 export interface KernelLeadership {
-  /** True while this coordinator leads and has applied all entries from earlier leaders. */
+  /**
+   * True while this coordinator leads, has applied all entries from earlier leaders, and has reached
+   * `MIN_SERVING_LEVEL`.
+   */
   readonly serving: boolean;
   /** The id of the current leader. Undefined while no leader is known. */
   readonly leader: NodeId | undefined;
   /** The stream that connects this coordinator to the leader while this coordinator is a follower. */
   readonly link: Pick<LeaderLink, 'isUp' | 'relayHeartbeats' | 'workersHeard'>;
+  /** The listener is called at each change of leadership, and when the state reaches `MIN_SERVING_LEVEL`. */
   onChange(listener: (leadership: Leadership) => void): void;
   /** Resolves at the next change of leadership, or after a short timeout. */
   nextChange(): Promise<void>;
@@ -77,7 +81,10 @@ export interface Kernel {
    */
   hasHistoryGap(): boolean;
 
-  /** Proposes a command to whichever member leads, and resolves when this replica has applied it. */
+  /**
+   * Proposes a command to whichever member leads, and resolves when this replica has applied it. Commands and reads wait
+   * until the state has reached `MIN_SERVING_LEVEL`, so only the listeners below ever see a lower level.
+   */
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
   /** Proposes a command only if this coordinator is the leader. Unlike `propose`, it never forwards or retries. */
   readonly proposeAsLeader: (command: Command) => Promise<CommandReply>;

@@ -1,6 +1,7 @@
 import { DEFAULT_REPLICA_OPTIONS, ZERO_BALLOT } from '@synod/consensus';
 import type { Ballot, NodeId, ReplicaStatus, Role } from '@synod/consensus';
 import { ballotToWire } from '@synod/contracts';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { WireBackupStatusInput, WireMemberInput } from '@synod/wire';
 import type { Degradation } from './components/component.js';
 import { isReachable } from './replica/fitness.js';
@@ -171,7 +172,7 @@ function wireProgress(progress: SnapshotProgress): NonNullable<WireMemberInput['
 }
 
 /** Returns a code for the problem that an operator should look at first; empty if the member is healthy. */
-function problemOf({ replica, snapshot, historyGap, outdated, nowMs }: OwnStatus): string {
+function problemOf({ replica, snapshot, historyGap, outdated, leader, featureLevel, nowMs }: OwnStatus): string {
   if (replica === undefined) return 'starting';
   if (replica.stopped) return 'stopped';
   if (outdated !== undefined) return outdated;
@@ -180,6 +181,7 @@ function problemOf({ replica, snapshot, historyGap, outdated, nowMs }: OwnStatus
   if (snapshot !== undefined || replica.needsSnapshot) return 'needsSnapshot';
   if (replica.unfitReason !== '') return replica.unfitReason;
   if (replica.damagedSlots > 0) return 'damagedRecords';
+  if (leader !== undefined && featureLevel < MIN_SERVING_LEVEL) return 'featureLevel';
   return historyGap ? 'historyGap' : '';
 }
 

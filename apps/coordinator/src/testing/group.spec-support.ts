@@ -150,7 +150,7 @@ export class TestNode {
   }
 
   get serving(): boolean {
-    return this.replication.host.serving;
+    return this.kernel.leadership.serving;
   }
 
   async start(): Promise<void> {
@@ -245,7 +245,7 @@ export class TestGroup {
   moreFeatures: (kernel: CoordinatorKernel) => readonly FeatureHooks[] = () => [];
   readonly ids: readonly NodeId[];
   private readonly disks = new Map<NodeId, NodeDisk>();
-  /** The highest feature level that all members support. */
+  /** The highest feature level that the nodes which are started from now on support. */
   featureLevel = MAX_FEATURE_LEVEL;
   /** If set, a snapshot stream fails once, after this many chunks. */
   breakSnapshotAfter: number | undefined;
@@ -258,15 +258,19 @@ export class TestGroup {
   private readonly links: { from: NodeId; to: NodeId; link: MemoryForward }[] = [];
   private readonly cuts = new Set<string>();
 
-  private constructor(count: number) {
+  /** Creates a group in which no node runs yet. */
+  constructor(count: number) {
     this.ids = Array.from({ length: count }, (_none, index) => `c${String(index + 1)}`);
   }
 
+  /** Starts all nodes, and waits until a leader has raised them to `featureLevel`, which is at least 18. */
   static async start(count = 3, featureLevel = MAX_FEATURE_LEVEL): Promise<TestGroup> {
     const group = new TestGroup(count);
     group.featureLevel = featureLevel;
     for (const id of group.ids) await group.startNode(id);
-    await group.until('a leader', () => group.leader() !== undefined);
+    await group.until('the feature level', () =>
+      group.all.every(({ kernel }) => kernel.view.featureLevel === featureLevel),
+    );
     return group;
   }
 

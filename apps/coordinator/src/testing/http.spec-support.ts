@@ -32,6 +32,7 @@ export class HttpBench {
     private readonly directory: string,
   ) {}
 
+  /** Resolves when the cluster is at `featureLevel`, which is at least `MIN_SERVING_LEVEL`. */
   static async start(
     featureLevel = MAX_FEATURE_LEVEL,
     options: Pick<FeatureOptions, 'bundles' | 'valueStore'> = {},

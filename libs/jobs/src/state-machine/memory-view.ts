@@ -1,6 +1,5 @@
 import { messageGrowth } from '../features/durable-steps/messages/send-message.js';
 import type { AttemptReport, Command } from '../model/commands/commands.js';
-import { MEMORY_LIMITS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { CommandRefusal } from '../model/commands/replies.js';
 import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
@@ -19,13 +18,8 @@ export interface MemoryView {
   limits(): readonly MemoryLimit[];
   /** Estimates what the command would add to the state. A command that must work in a full cluster adds nothing. */
   growthOf(command: Command): number;
-  /** Returns why a command that adds `addingBytes` doesn't fit beside the commands in flight, or undefined if it fits. */
-  refusalOf(
-    command: Command,
-    addingBytes: number,
-    limits: readonly MemoryLimit[],
-    inFlightBytes: number,
-  ): CommandRefusal | undefined;
+  /** Returns why a command that adds `addingBytes` doesn't fit, or undefined if it fits. */
+  refusalOf(command: Command, addingBytes: number, limits: readonly MemoryLimit[]): CommandRefusal | undefined;
   attemptReserve(limits: readonly MemoryLimit[]): AttemptReserve | undefined;
   /** The job's share of the packed jobs that a checkpoint writes again if it changes. It differs between replicas. */
   packedBytesOf(jobId: JobId): number;
@@ -40,9 +34,9 @@ export function memoryView(current: () => JobsState): MemoryView {
   return {
     limits: () => current().backlog.memoryLimits,
     growthOf: (command) => growthOf(current(), command),
-    refusalOf({ type }, addingBytes, limits, inFlightBytes) {
+    refusalOf({ type }, addingBytes, limits) {
       const refuse = type === 'setSchedule' || type === 'stageBundle' ? refuseDefinition : refuseOverMemory;
-      const reply = refuse(current(), addingBytes, limits, inFlightBytes);
+      const reply = refuse(current(), addingBytes, limits);
       return reply?.type === 'refused' ? reply.refusal : undefined;
     },
     attemptReserve: (limits) => attemptReserve(current(), limits),
@@ -53,10 +47,9 @@ export function memoryView(current: () => JobsState): MemoryView {
 }
 
 function growthOf(state: JobsState, command: Command): number {
-  const checksAgain = state.featureLevel >= MEMORY_LIMITS_LEVEL;
   if (command.type === 'submitJobs') {
     // The state machine drops the slices of a submission that it refuses, so it must see the final command.
-    if (command.staged !== undefined && checksAgain) return 0;
+    if (command.staged !== undefined) return 0;
     const isRepeated = state.keys.has(command.idempotencyKey, state.timeMs);
     return isRepeated ? 0 : submissionGrowth(state, command.specs);
   }
@@ -77,10 +70,7 @@ function growthOf(state: JobsState, command: Command): number {
   if (command.type === 'triggerSchedule') return isKnownTrigger(state, command) ? 0 : runCharge(state, command);
   if (command.type === 'deliverWebhook') return runCharge(state, command) + valueBytes(command.delivery);
   // The state machine checks the jobs of the other commands one by one, and writes a skipped run to the ledger.
-  if (checksAgain) return 0;
-  if (command.type === 'backfillSchedule') return command.nominalMs.length * runCharge(state, command);
-  // These two commands have no size that is known in advance. They wait while there is no room at all.
-  return command.type === 'fireSchedules' || command.type === 'redriveQueue' ? 1 : 0;
+  return 0;
 }
 
 function runCharge({ schedules }: JobsState, { scheduleId }: { readonly scheduleId: string }): number {

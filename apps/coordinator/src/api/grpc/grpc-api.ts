@@ -1,3 +1,4 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import { apiError, createRpcServer } from '@synod/rpc';
 import type { RpcSecurity, RpcServer, ServiceConstructor } from '@synod/rpc';
 import { services } from '@synod/wire';
@@ -57,7 +58,8 @@ export function createGrpcApi(kernel: Kernel, options: GrpcApiOptions): RpcServe
   for (const service of Object.values<ServiceConstructor>(services)) server.addService(service, handlers);
 
   kernel.leadership.onChange(({ leader, serving }) => {
-    const usable = serving || (leader !== undefined && leader !== kernel.identity.nodeId);
+    const follows = leader !== undefined && leader !== kernel.identity.nodeId;
+    const usable = serving || (follows && kernel.view.featureLevel >= MIN_SERVING_LEVEL);
     for (const name of HEALTH_NAMES) server.setServing(name, usable);
   });
   return server;

@@ -17,7 +17,7 @@ const REPLICA = {
 function member(changes: Partial<OwnStatus> = {}, modules: Partial<HealthModules> = {}): HealthModules {
   const own = { role: 'follower', leader: 'c2', appliedSlot: 7, disk: 'ok', snapshot: undefined, replica: REPLICA };
   return {
-    own: () => ({ ...own, degraded: [], nowMs: NOW_MS, ...changes }) as OwnStatus,
+    own: () => ({ ...own, degraded: [], featureLevel: 18, nowMs: NOW_MS, ...changes }) as OwnStatus,
     coordinatorId: 'c1',
     stopping: () => false,
     startup: new StartupProgress('c1'),
@@ -49,6 +49,7 @@ describe('health', () => {
       /^leader: .*no majority/,
     ],
     ['it lacks entries after a restart', { appliedSlot: 5 }, /^state: .*catching up: at slot 5 of 7/],
+    ['its state is below the serving level', { featureLevel: 17 }, /^state: .*level 17.* raised it to 18/],
     ['its leader is silent', { leader: 'c3' }, /^leader: .*no recent message/],
     ['the disk is full', { disk: 'full' }, /^disk: /],
   ])('alive but not ready while %s', (_what, changes, ...messages) => {

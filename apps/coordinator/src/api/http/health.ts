@@ -1,4 +1,5 @@
 import { DESCRIPTORS_COMPONENT } from '../../kernel/components/descriptor-watch.js';
+import { whyLevelTooLow } from '../../kernel/leadership/level-gate.js';
 import { rejectionReason } from '../../kernel/members/turn-away.js';
 import { isReachable } from '../../kernel/replica/fitness.js';
 import type { StartupProgress } from '../../kernel/replica/startup-progress.js';
@@ -88,7 +89,7 @@ function isInContact({ replica, nowMs }: OwnStatus, leader: string): boolean {
 
 function stateCheck(
   { coordinatorId, startup }: HealthModules,
-  { replica, snapshot, appliedSlot, nowMs }: OwnStatus,
+  { replica, snapshot, appliedSlot, featureLevel, nowMs }: OwnStatus,
 ): HealthCheck {
   const name = 'state';
   if (replica === undefined) return { name, ok: false, message: 'the state is being loaded' };
@@ -104,6 +105,8 @@ function stateCheck(
     const message = `it has started, and is catching up: at slot ${appliedSlot} of ${startup.awaitedSlot}`;
     return { name, ok: false, message };
   }
+  const levelProblem = whyLevelTooLow(featureLevel);
+  if (levelProblem !== undefined) return { name, ok: false, message: levelProblem };
   return { name, ok: true, message: `applied through slot ${String(appliedSlot)}` };
 }
 

@@ -82,7 +82,7 @@ async function* encodeBackup(modules: BackupModules, passphrase: string): AsyncG
       yield await encode({ kind: 'state', data });
       await pause(PAUSE_MS);
     }
-    const query = { jobId: '', fromSlot: '0', fromPart: 0, throughSlot: String(info.slot), acceptsRemovals: true };
+    const query = { jobId: '', fromSlot: '0', fromPart: 0, throughSlot: String(info.slot) };
     let removals: Uint8Array | undefined;
     for await (const response of modules.history(query)) {
       const { blocks = [] } = response;

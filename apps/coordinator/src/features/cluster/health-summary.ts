@@ -142,6 +142,10 @@ const PROBLEMS: Readonly<Record<string, readonly [string, string]>> = {
   stateLost: ['% has no usable checkpoint', '% have no usable checkpoint'],
   needsSnapshot: ['% is catching up', '% are catching up'],
   installingSnapshot: ['% is catching up', '% are catching up'],
+  featureLevel: [
+    '% waits for the leader to raise the feature level',
+    '% wait for the leader to raise the feature level',
+  ],
   historyGap: ['% is fetching records of finished jobs', '% are fetching records of finished jobs'],
   outputGap: ['% is fetching copies of job output', '% are fetching copies of job output'],
   certificateExpired: ['certificate of % has expired', 'certificates of % have expired'],

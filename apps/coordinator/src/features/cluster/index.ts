@@ -33,7 +33,7 @@ export function clusterFeature(
   const { gap } = kernel.catchUp;
   const memberManager = new MemberManager({
     host,
-    view,
+    leadership: kernel.leadership,
     roster: members,
     clock,
     timers,

@@ -70,12 +70,12 @@ export function peersFeature(
 
 /** What the leader needs to answer the requests that followers forward. */
 export function forwardingOf(
-  { host, board, proposals, comparison }: Replication,
+  { host, board, levelGate, proposals, comparison }: Replication,
   workers: Workers,
   nodesRenewed: ForwardingModules['nodesRenewed'],
 ): ForwardingModules {
   return {
-    serving: () => host.serving,
+    serving: () => host.serving && levelGate.isOpen,
     ballot: () => board.current?.ballot ?? ZERO_BALLOT,
     leader: () => board.current?.leader,
     proposals,

@@ -1,5 +1,5 @@
 import { RequestRefusedError } from '@synod/contracts';
-import { CLIENT_SESSION_WINDOW, JOINED_COMMANDS_LEVEL } from '@synod/jobs';
+import { CLIENT_SESSION_WINDOW } from '@synod/jobs';
 import type { AttemptReport, Command, CommandEnvelope, CommandReply, JobSpec } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { codeOf, quiet, settled, stateOf, watched } from '../../testing/basics.spec-support.js';
@@ -52,8 +52,7 @@ describe('command gateway', () => {
 
   const gatewayWith = (limits: Partial<GatewayLimits> = {}, isCatchingUp = () => false): CommandGateway => {
     const options = { groupId: 0, nodeId: 'c1', incarnation: 3, ...DEFAULT_GATEWAY_LIMITS, ...limits };
-    // Submissions are not joined at this level, so `encode` sees every command.
-    const view = { featureLevel: JOINED_COMMANDS_LEVEL - 1, memory: { decodedBytesOf } };
+    const view = { memory: { decodedBytesOf } };
     const gateway = new CommandGateway(options, { clock, timers: clock, logger: quiet, encode, view, isCatchingUp });
     gateways.push(gateway);
     return gateway;

@@ -47,7 +47,7 @@ export interface GatewayModules {
   readonly logger: Logger;
   /** Encodes a command for the log. Throws if the command can't be stored in a log entry. */
   readonly encode: (envelope: CommandEnvelope) => Uint8Array;
-  readonly view: Pick<JobsView, 'featureLevel'> & { readonly memory: Pick<JobsView['memory'], 'decodedBytesOf'> };
+  readonly view: { readonly memory: Pick<JobsView['memory'], 'decodedBytesOf'> };
   /**
    * Returns true while this replica is far behind the leader. A command then takes long to be applied here even though
    * it has reached the log. So a late command is not assumed to be lost, and is not resent.
@@ -232,7 +232,7 @@ export class CommandGateway {
   }
 
   private prepare(envelope: CommandEnvelope): Pick<Pending, 'command' | 'sizeBytes'> {
-    const estimatedBytes = joinableBytes(envelope.body, this.modules.view.featureLevel);
+    const estimatedBytes = joinableBytes(envelope.body);
     if (estimatedBytes !== undefined) return { command: envelope, sizeBytes: estimatedBytes };
     const bytes = this.modules.encode(envelope);
     return { command: bytes, sizeBytes: bytes.length };

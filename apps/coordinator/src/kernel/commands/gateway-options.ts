@@ -83,7 +83,7 @@ export interface ProposeOptions {
   readonly principal?: string;
   readonly caller?: CommandCaller;
   readonly traceContext?: string;
-  /** The try of a caller's write that the command belongs to. Needs feature level 18. */
+  /** The try of a caller's write that the command belongs to. */
   readonly write?: WriteTry | undefined;
   /**
    * If true, the command may be refused when the cluster is overloaded. That is so for job submissions, but not for

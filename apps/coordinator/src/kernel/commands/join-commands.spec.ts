@@ -1,5 +1,5 @@
 import { decodeCommands, encodeCommand, MAX_JOINED_COMMANDS, stampCommand } from '@synod/contracts';
-import { createJobsStateMachine, JOINED_COMMANDS_LEVEL } from '@synod/jobs';
+import { createJobsStateMachine, MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, SubmitJobs } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { aSpec, quiet, settled, watched } from '../../testing/basics.spec-support.js';
@@ -24,14 +24,14 @@ class TestSender {
     [];
   readonly gateway: CommandGateway;
 
-  constructor(featureLevel = JOINED_COMMANDS_LEVEL) {
+  constructor() {
     const { clock } = this;
     this.gateway = new CommandGateway(
       { groupId: 0, nodeId: 'c1', incarnation: 1, ...DEFAULT_GATEWAY_LIMITS },
       { clock, timers: clock, logger: quiet, encode: encodeCommand, view: this.state.view, isCatchingUp: () => false },
     );
     const origin = { nodeId: 'c2', incarnation: 1, sequence: 1, acknowledgedBelow: 1 };
-    const body = { type: 'setFeatureLevel', level: featureLevel } as const;
+    const body = { type: 'setFeatureLevel', level: MIN_SERVING_LEVEL } as const;
     this.state.machine.apply(1, [
       { groupId: 0, version: 1, stampMs: 1, principal: '', traceContext: '', origin, body },
     ]);
@@ -76,12 +76,6 @@ describe('joining submissions', () => {
       void sender.propose(command);
     }
     expect(await sender.sent()).toEqual([[1, 2], [3], [4], [5], [6], [7, 8]]);
-  });
-
-  it('joins nothing while the cluster may have an older coordinator', async () => {
-    const sender = new TestSender(JOINED_COMMANDS_LEVEL - 1);
-    for (let count = 0; count < 2; count += 1) void sender.propose(submission());
-    expect(await sender.sent()).toEqual([[1], [2]]);
   });
 
   it('fits the largest joinable submissions in log entries', async () => {

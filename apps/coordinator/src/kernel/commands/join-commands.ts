@@ -1,5 +1,5 @@
 import { encodeCommands, MAX_JOINED_COMMANDS } from '@synod/contracts';
-import { JOINED_COMMANDS_LEVEL, specCharge } from '@synod/jobs';
+import { specCharge } from '@synod/jobs';
 import type { Command, CommandEnvelope } from '@synod/jobs';
 import { isEncoded } from './outgoing-command.js';
 import type { OutgoingCommand } from './outgoing-command.js';
@@ -28,8 +28,8 @@ export interface LogItem<Held extends Outgoing> {
  * Returns the estimated size of a command that may be joined with others (ADR 0074), which is the submission of one
  * small job. Returns undefined for any other command.
  */
-export function joinableBytes(command: Command, featureLevel: number): number | undefined {
-  if (featureLevel < JOINED_COMMANDS_LEVEL || command.type !== 'submitJobs') return undefined;
+export function joinableBytes(command: Command): number | undefined {
+  if (command.type !== 'submitJobs') return undefined;
   const { specs, source } = command;
   const [spec] = specs;
   if (spec === undefined || specs.length > 1) return undefined;

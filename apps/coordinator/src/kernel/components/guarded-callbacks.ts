@@ -17,7 +17,7 @@ export type GuardedCallbacks = Pick<Kernel, 'component' | 'onApplied' | 'onRepla
  */
 export function guardedCallbacks(
   component: Component,
-  replication: Pick<Replication, 'state' | 'host' | 'board' | 'link'>,
+  replication: Pick<Replication, 'state' | 'host' | 'board' | 'link' | 'levelGate'>,
   timers: Timers,
 ): GuardedCallbacks {
   const { state } = replication;

@@ -22,8 +22,6 @@ interface Peer {
   appliedSlot: number;
   /** How many responses the peer sends before its stream breaks. */
   breaksAfter: number;
-  /** True for a peer of version 0.2, which ignores the request for removals. */
-  readonly isOlder?: boolean;
 }
 
 /**
@@ -60,8 +58,7 @@ class Harness {
     if (peer === undefined) throw new Error('unreachable');
     const modules = { history: peer.history, appliedSlot: () => peer.appliedSlot, timers: this.clock };
     const request = FetchHistory.requestDeserialize(FetchHistory.requestSerialize(query));
-    const acceptsRemovals = request.acceptsRemovals && peer.isOlder !== true;
-    for await (const response of serveHistory(modules, { ...request, acceptsRemovals })) {
+    for await (const response of serveHistory(modules, request)) {
       if (peer.breaksAfter-- <= 0) throw rpcError('FAILED_PRECONDITION', '', 'broken');
       yield FetchHistory.responseDeserialize(FetchHistory.responseSerialize(response));
     }
@@ -132,20 +129,6 @@ describe('a gap in history', () => {
     await advance(harness.clock, 100);
     expect(harness.history.horizon({ queue: 'web' })).toEqual({ completeFromMs: 7, setting: 'keepSucceeded' });
     expect(harness.history.horizon({ queue: 'other' })).toBeUndefined();
-  });
-
-  it.each([
-    ['last, because it has dropped kept runs', [10, 20], undefined],
-    ['if no other member answers', [20], 'historyFor'],
-  ])('a member of an older version is asked %s', async (_when, jobs, setting) => {
-    const harness = new Harness();
-    harness.peer('c2', [20], { isOlder: true });
-    if (setting === undefined) harness.peer('c3', [10, 20]);
-    await harness.gap.open(60, 'c2');
-    harness.gap.startFilling();
-    await advance(harness.clock, 100);
-    expect([harness.gap.isOpen, harness.ids]).toEqual([false, jobs.map(idOf)]);
-    expect(harness.history.horizon()?.setting).toBe(setting);
   });
 
   it('a repair brings back no job that was removed, and drops a block that the other member no longer has', async () => {
@@ -274,6 +257,7 @@ describe('serving history', () => {
     })();
     await advance(harness.clock, 100);
     await read;
-    expect(sizes).toEqual([1, 1, 1, 1, 1]);
+    // The last response holds only the removals.
+    expect(sizes).toEqual([1, 1, 1, 1, 1, 0]);
   });
 });

@@ -183,15 +183,12 @@ export class HistoryGap {
     const { history, knowsMembers, logger } = this.modules;
     const peers = this.peersInOrder();
     let isHopeless = knowsMembers();
-    // A member of an older version drops kept runs and the jobs of quiet queues, so it is asked last.
-    const turns = peers.map((peer) => ({ peer, mayBeOlder: peers.length === 1 }));
-    for (const { peer, mayBeOlder } of turns) {
+    for (const peer of peers) {
       // Keep fetching until no finished jobs are missing. One fetch may not be enough: if a snapshot is installed
       // meanwhile, the jobs that left the replicated state before that snapshot are missing too.
       let outcome = 'supplied';
-      while (this.isOpen && !this.stopped && outcome === 'supplied') outcome = await this.fillFrom(peer, mayBeOlder);
-      if (outcome === 'older') turns.push({ peer, mayBeOlder: true });
-      else isHopeless &&= outcome === 'lacking';
+      while (this.isOpen && !this.stopped && outcome === 'supplied') outcome = await this.fillFrom(peer);
+      isHopeless &&= outcome === 'lacking';
     }
     if (!this.isOpen || this.stopped) return;
     // Jobs that are missing only because of a snapshot are never given up: the member that sent it has or counts them.
@@ -206,9 +203,9 @@ export class HistoryGap {
 
   /**
    * Fetches the finished jobs that this coordinator's history lacks from one member. `lacking` means that the member
-   * has answered, but doesn't have all of them. `older` means that it runs an older version, and nothing was fetched.
+   * has answered, but doesn't have all of them.
    */
-  private async fillFrom(peer: NodeId, mayBeOlder: boolean): Promise<'supplied' | 'lacking' | 'older' | 'failed'> {
+  private async fillFrom(peer: NodeId): Promise<'supplied' | 'lacking' | 'failed'> {
     const { history, logger } = this.modules;
     const { missing } = history;
     if (missing === undefined) return 'supplied';
@@ -222,7 +219,6 @@ export class HistoryGap {
       const query = { fromSlot: String(from.slot), fromPart: from.part, throughSlot: String(throughSlot) };
       for await (const response of this.modules.fetch(peer, { ...query, acceptsRemovals: true })) {
         if (this.stopped) return 'failed';
-        if (!response.sendsRemovals && !mayBeOlder) return 'older';
         if (response.removals.length > 0) removals = response.removals;
         const blocks = response.blocks.map((block) => ({ ...block, slot: unsignedFromWire(block.slot, 'slot') }));
         const lostJobs = Number(response.lostJobs ?? 0);
@@ -231,7 +227,6 @@ export class HistoryGap {
         if (last !== undefined) await history.fetched(blocks, { slot: last.slot, part: last.part + 1 });
         count += blocks.length;
       }
-      if (removals === undefined && !mayBeOlder) return 'older';
       await history.discardUnrepaired(damaged);
       await history.inheritRemovals(removals);
       await history.fetched([], { slot: throughSlot + 1, part: 0 });

@@ -17,7 +17,6 @@ export interface HistoryServerModules {
  */
 export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'> & {
   readonly acceptsFragments?: boolean;
-  readonly acceptsRemovals?: boolean;
 };
 
 /**
@@ -37,7 +36,7 @@ export async function* serveHistory(
   { history, appliedSlot, timers }: HistoryServerModules,
   request: HistoryQuery,
 ): AsyncGenerator<WireFetchHistoryResponseInput> {
-  const { jobId, fromPart, acceptsRemovals = false } = request;
+  const { jobId, fromPart } = request;
   const askedThrough = unsignedFromWire(request.throughSlot, 'through_slot');
   if (jobId !== '') {
     const record = history.find(jobId);
@@ -48,8 +47,8 @@ export async function* serveHistory(
   let from = { slot: unsignedFromWire(request.fromSlot, 'from_slot'), part: fromPart };
   const { losses } = history;
   const hasLosses = losses !== undefined && losses.fromSlot <= askedThrough && losses.throughSlot >= from.slot;
-  const common = { ...(hasLosses && { lostJobs: String(losses.jobs) }), sendsRemovals: acceptsRemovals };
-  for (let isFirst = true; ; isFirst = false) {
+  const common = { ...(hasLosses && { lostJobs: String(losses.jobs) }), sendsRemovals: true };
+  for (;;) {
     const { missing } = history;
     const lacksSome = missing !== undefined && missing.from.slot <= askedThrough && missing.throughSlot >= from.slot;
     if (lacksSome || appliedSlot() < askedThrough) throw incomplete();
@@ -57,8 +56,7 @@ export async function* serveHistory(
     const last = blocks.at(-1);
     if (last === undefined) {
       // The removals come last, so that they cover the jobs that were dropped during the transfer.
-      if (acceptsRemovals) yield { ...common, removals: history.removals(askedThrough) };
-      else if (isFirst && hasLosses) yield common;
+      yield { ...common, removals: history.removals(askedThrough) };
       return;
     }
     yield { blocks: blocks.map(({ slot, part, records }) => ({ slot: String(slot), part, records })), ...common };

@@ -359,8 +359,8 @@ export class History {
   }
 
   /**
-   * Takes over the `removals` of the member or the backup that has just supplied blocks. Pass undefined if that was of
-   * an older version, which doesn't say what it has dropped.
+   * Takes over the `removals` of the member or the backup that has just supplied blocks. Pass undefined for a backup of
+   * version 0.2, which doesn't say what it has dropped.
    */
   async inheritRemovals(removals: Uint8Array | undefined): Promise<void> {
     if (removals === undefined) await this.assumeEarlierPruning();

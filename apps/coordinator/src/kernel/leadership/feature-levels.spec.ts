@@ -8,7 +8,7 @@ import { startLeaderTask, stopLeaderTask } from './leader-tasks.js';
 function setUp(ownLevel: number, levels: Readonly<Record<string, number>>) {
   const clock = new VirtualClock();
   const heardAtMs = new Map<string, number>(Object.keys(levels).map((id) => [id, 0]));
-  const view = { featureLevel: 1 };
+  const view = { featureLevel: 3 };
   const proposed: Command[] = [];
   let answer: (command: Command) => Promise<CommandReply> = (command) => {
     if (command.type === 'setFeatureLevel') view.featureLevel = command.level;
@@ -46,25 +46,36 @@ function setUp(ownLevel: number, levels: Readonly<Record<string, number>>) {
 
 describe('feature levels', () => {
   it('a new leader proposes the highest level that all members support, once', async () => {
-    const { featureLevels, proposed, pass } = setUp(3, { c2: 2, c3: 3 });
+    const { featureLevels, proposed, pass } = setUp(19, { c2: 18, c3: 19 });
     startLeaderTask(featureLevels);
     startLeaderTask(featureLevels);
     await pass(10_000);
-    expect(proposed).toEqual([{ type: 'setFeatureLevel', level: 2 }]);
+    expect(proposed).toEqual([{ type: 'setFeatureLevel', level: 18 }]);
   });
 
-  it("an unreachable member blocks a raise, and the leader's own level caps it", async () => {
-    const { featureLevels, proposed, pass, heardAtMs } = setUp(2, { c2: 3, c3: 3 });
+  it("an unreachable member blocks only the levels above 18, and the leader's own level caps a raise", async () => {
+    const { featureLevels, view, pass, heardAtMs } = setUp(19, { c2: 20, c3: 20 });
     heardAtMs.delete('c3');
     startLeaderTask(featureLevels);
+    await pass(200, ['c3']);
+    expect(view.featureLevel).toBe(18);
     await pass(10_000, ['c3']);
-    expect(proposed).toEqual([]);
+    expect(view.featureLevel).toBe(18);
     await pass(2_000);
-    expect(proposed).toEqual([{ type: 'setFeatureLevel', level: 2 }]);
+    expect(view.featureLevel).toBe(19);
+  });
+
+  it('a member that supports less than level 18 blocks every raise for as long as it is reachable', async () => {
+    const { featureLevels, proposed, pass } = setUp(19, { c2: 19, c3: 17 });
+    startLeaderTask(featureLevels);
+    await pass(10_000);
+    expect(proposed).toEqual([]);
+    await pass(3_000, ['c3']);
+    expect(proposed).toEqual([{ type: 'setFeatureLevel', level: 18 }]);
   });
 
   it('only one proposal is in flight at a time, and a failed proposal is retried', async () => {
-    const { featureLevels, proposed, answering, pass } = setUp(2, { c2: 2 });
+    const { featureLevels, proposed, answering, pass } = setUp(19, { c2: 19 });
     let refuse: (error: Error) => void = () => undefined;
     answering(
       () =>
@@ -82,7 +93,7 @@ describe('feature levels', () => {
   });
 
   it('a member that no longer leads proposes nothing', async () => {
-    const { featureLevels, proposed, pass } = setUp(1, { c2: 2 });
+    const { featureLevels, proposed, pass } = setUp(19, { c2: 19 });
     startLeaderTask(featureLevels);
     stopLeaderTask(featureLevels);
     await pass(10_000);

@@ -7,19 +7,26 @@ import { LinkBroken } from './leader-link.js';
 
 /** Builds the interface through which the coordinator's features learn about and reach the current leader. */
 export function kernelLeadership(
-  { host, board, link }: Pick<Replication, 'host' | 'board' | 'link'>,
+  { host, board, link, levelGate }: Pick<Replication, 'host' | 'board' | 'link' | 'levelGate'>,
   timers: Timers,
   component: Component,
 ): KernelLeadership {
   return {
     get serving() {
-      return host.serving;
+      return host.serving && levelGate.isOpen;
     },
     get leader() {
       return board.current?.leader;
     },
     link,
-    onChange: (listener) => board.onChange(component.guard(listener)),
+    onChange: (listener) => {
+      const notify = component.guard(() => {
+        const { current } = board;
+        if (current !== undefined) listener({ ...current, serving: current.serving && levelGate.isOpen });
+      });
+      board.onChange(notify);
+      void levelGate.opened.then(notify);
+    },
     nextChange: () => board.nextChange(timers),
     confirm: () => host.read(),
     confirmBallot: async () => {

@@ -5,14 +5,17 @@ import type { LeaderTask } from './leader-tasks.js';
 
 describe('leader tasks', () => {
   function twoTasks() {
-    const replica = { serving: false, held: false };
+    const replica = { serving: false, held: false, hasServingLevel: true };
     const calls: string[] = [];
     const task = (name: string, runsWhileHeld: boolean): LeaderTask => ({
       runsWhileHeld,
       onLeadershipGained: () => void calls.push(`start ${name}`),
       onLeadershipLost: () => void calls.push(`stop ${name}`),
     });
-    const tasks = new LeaderTasks({ isServing: () => replica.serving, isHeld: () => replica.held }, new VirtualClock());
+    const tasks = new LeaderTasks(
+      { isServing: () => replica.serving, isHeld: () => replica.held, hasServingLevel: () => replica.hasServingLevel },
+      new VirtualClock(),
+    );
     tasks.add([task('planner', false), task('backup', true)], aComponent());
     const after = (change: Partial<typeof replica>): string[] => {
       Object.assign(replica, change);
@@ -34,6 +37,15 @@ describe('leader tasks', () => {
     const { after } = twoTasks();
     expect(after({ serving: true, held: true })).toEqual(['start backup']);
     expect(after({ held: false })).toEqual(['start planner']);
+  });
+
+  it('below the serving level, only the task that raises the level runs', () => {
+    const { tasks, after } = twoTasks();
+    const onLeadershipGained = jest.fn();
+    tasks.add([{ runsBelowServingLevel: true, onLeadershipGained }], aComponent());
+    expect(after({ serving: true, hasServingLevel: false })).toEqual([]);
+    expect(onLeadershipGained).toHaveBeenCalledTimes(1);
+    expect(after({ hasServingLevel: true })).toEqual(['start planner', 'start backup']);
   });
 
   it('never start again after a shutdown', () => {

@@ -15,6 +15,8 @@ export interface LeaderTask {
    * operator ends that pause.
    */
   readonly runsWhileHeld?: boolean;
+  /** If true, the task also runs while the state is below `MIN_SERVING_LEVEL`. Only the task that raises the level does. */
+  readonly runsBelowServingLevel?: boolean;
   /**
    * Called when this node has become leader, before the task's loops start. By then the state includes everything that
    * earlier leaders decided.
@@ -46,7 +48,7 @@ export class LeaderTasks {
   private stopped = false;
 
   constructor(
-    private readonly replica: { isServing(): boolean; isHeld(): boolean },
+    private readonly replica: { isServing(): boolean; isHeld(): boolean; hasServingLevel(): boolean },
     private readonly timers: Timers,
   ) {}
 
@@ -59,8 +61,12 @@ export class LeaderTasks {
   update(): void {
     const isServing = !this.stopped && this.replica.isServing();
     const isHeld = this.replica.isHeld();
+    const hasServingLevel = this.replica.hasServingLevel();
     for (const { task, component } of this.tasks) {
-      const shouldRun = isServing && (!isHeld || task.runsWhileHeld === true);
+      const shouldRun =
+        isServing &&
+        (!isHeld || task.runsWhileHeld === true) &&
+        (hasServingLevel || task.runsBelowServingLevel === true);
       if (shouldRun === this.running.has(task) || this.resting.has(task)) continue;
       if (shouldRun) {
         this.start(task, component);

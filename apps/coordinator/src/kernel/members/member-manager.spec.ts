@@ -1,5 +1,4 @@
 import type { Member, MemberSet } from '@synod/consensus';
-import { MEMBERS_CHANGE_LEVEL } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { advance, codeOf, quiet } from '../../testing/basics.spec-support.js';
 import { startLeaderTask, stopLeaderTask } from '../leadership/leader-tasks.js';
@@ -32,7 +31,6 @@ function group(members: readonly Member[], whole: readonly string[]) {
   });
   const manager = new MemberManager({
     host: {
-      serving: true,
       status: status as never,
       changeMembers: (next) => {
         set = next;
@@ -40,7 +38,7 @@ function group(members: readonly Member[], whole: readonly string[]) {
       },
       transferLeadership: () => Promise.resolve('noTarget' as never),
     },
-    view: { featureLevel: MEMBERS_CHANGE_LEVEL },
+    leadership: { serving: true },
     roster: new Roster('c1', set),
     clock,
     timers: clock,

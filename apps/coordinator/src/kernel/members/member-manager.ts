@@ -1,9 +1,7 @@
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { hasCaughtUp, MAX_MEMBERS } from '@synod/consensus';
 import type { Member, MemberSet, NodeId } from '@synod/consensus';
-import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
-import { MEMBERS_CHANGE_LEVEL } from '@synod/jobs';
-import type { JobsView } from '@synod/jobs';
+import { RequestRefusedError } from '@synod/contracts';
 import { apiError } from '@synod/rpc';
 import type { LeaderTask } from '../leadership/leader-tasks.js';
 import { UNREACHABLE_AFTER_MS } from '../replica/fitness.js';
@@ -12,8 +10,8 @@ import { admit, invite, newInviteKey } from './invitations.js';
 import type { Roster } from './roster.js';
 
 export interface MemberManagerModules {
-  readonly host: Pick<ReplicaHost, 'serving' | 'status' | 'changeMembers' | 'transferLeadership'>;
-  readonly view: Pick<JobsView, 'featureLevel'>;
+  readonly host: Pick<ReplicaHost, 'status' | 'changeMembers' | 'transferLeadership'>;
+  readonly leadership: { readonly serving: boolean };
   readonly roster: Roster;
   /** Whether the given member is reachable and has the records of all finished jobs. */
   readonly hasCompleteHistory: (id: NodeId) => Promise<boolean>;
@@ -166,17 +164,15 @@ export class MemberManager implements LeaderTask {
     return id === roster.selfId || (heardAtMs !== undefined && heardAtMs > sinceMs);
   }
 
-  /** Returns the current member set. Throws unless this node leads and the feature level allows membership changes. */
+  /** Returns the current member set. Throws unless this node serves as the leader. */
   private currentSet(): MemberSet {
-    const { host, view, roster } = this.modules;
+    const { host, leadership, roster } = this.modules;
     const status = host.status();
-    if (!host.serving || status === undefined) {
+    if (!leadership.serving || status === undefined) {
       const { leader = '' } = status ?? {};
       throw new RequestRefusedError({ code: 'notLeader', leaderId: leader === roster.selfId ? '' : leader });
     }
-    const { featureLevel: level } = view;
-    if (level >= MEMBERS_CHANGE_LEVEL) return status.set;
-    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: MEMBERS_CHANGE_LEVEL, level });
+    return status.set;
   }
 
   /** Applies `update` to the current members and proposes the result, retrying until it takes effect or times out. */
@@ -205,8 +201,8 @@ export class MemberManager implements LeaderTask {
   }
 
   private async applyDueChange(): Promise<void> {
-    const { host, view, logger } = this.modules;
-    if (this.changing || !host.serving || view.featureLevel < MEMBERS_CHANGE_LEVEL) return;
+    const { leadership, logger } = this.modules;
+    if (this.changing || !leadership.serving) return;
     const change = this.dueChange();
     if (change === undefined) return;
     this.changing = true;

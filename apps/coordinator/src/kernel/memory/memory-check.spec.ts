@@ -1,6 +1,5 @@
 import { createJobsStateMachine } from '@synod/jobs';
 import type { Command, CommandReply } from '@synod/jobs';
-import type { Roster } from '../members/roster.js';
 import { MemoryCheck } from './memory-check.js';
 
 const SUBMISSION: Command = { type: 'submitJobs', specs: [], idempotencyKey: '' };
@@ -8,15 +7,13 @@ const ACCEPTED: CommandReply = { type: 'jobsStaged' };
 const FULL = { refusal: { code: 'memoryFull', memberId: 'c3' } };
 
 /** A member of a group of three, whose smallest voter has room for 1,000 bytes. A command adds `growthBytes`. */
-function memberAt(featureLevel: number, growthBytes: number) {
+function memberWith(growthBytes: number) {
   const member = { growthBytes, proposed: [] as ((reply: CommandReply) => void)[], catchUp: (): void => undefined };
   const check = new MemoryCheck({
     view: {
-      featureLevel,
       memory: { ...createJobsStateMachine().memory, growthOf: () => member.growthBytes },
     },
     limits: { current: [{ memberId: 'c3', totalBytes: 1_000, heapBytes: 1_000 }] },
-    roster: { members: { length: 3 } } as Roster,
     reads: { pass: async () => member.catchUp() },
     propose: () => new Promise((resolve) => member.proposed.push(resolve)),
   });
@@ -25,27 +22,17 @@ function memberAt(featureLevel: number, growthBytes: number) {
 
 describe('the check of memory before a proposal', () => {
   it('keeps a command that does not fit out of the log', async () => {
-    const { submit, proposed } = memberAt(13, 1_001);
+    const { submit, proposed } = memberWith(1_001);
     expect(await submit()).toMatchObject(FULL);
     expect(proposed).toEqual([]);
   });
 
   it('proposes a command that turns out to be a repeat once the member has caught up', async () => {
-    const member = memberAt(13, 1_001);
+    const member = memberWith(1_001);
     member.catchUp = () => (member.growthBytes = 0);
     const reply = member.submit();
     await new Promise((resolve) => setImmediate(resolve));
     member.proposed[0]?.(ACCEPTED);
     expect(await reply).toBe(ACCEPTED);
-  });
-
-  it('counts the commands in flight for all members below feature level 13', async () => {
-    const { submit, proposed } = memberAt(12, 300);
-    const first = submit();
-    expect(await submit()).toMatchObject(FULL);
-    proposed[0]?.(ACCEPTED);
-    await first;
-    void submit();
-    expect(proposed).toHaveLength(2);
   });
 });

@@ -1,14 +1,11 @@
-import { MEMORY_LIMITS_LEVEL } from '@synod/jobs';
 import type { Command, CommandRefusal, CommandReply, JobsView } from '@synod/jobs';
 import type { ProposeOptions } from '../commands/gateway-options.js';
 import type { ReadGate } from '../leadership/read-gate.js';
-import type { Roster } from '../members/roster.js';
 import type { VoterLimits } from './voter-limits.js';
 
 export interface MemoryCheckModules {
-  readonly view: Pick<JobsView, 'memory' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'memory'>;
   readonly limits: Pick<VoterLimits, 'current'>;
-  readonly roster: Pick<Roster, 'members'>;
   readonly reads: Pick<ReadGate, 'pass'>;
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
 }
@@ -17,19 +14,16 @@ export interface MemoryCheckModules {
 const DEFAULT_WAIT_MS = 5_000;
 
 /**
- * Keeps commands out of the log that the voters have no memory for (ADR 0041). From feature level 13 the state machine
- * checks again, which covers the commands in flight. Below that level, this class counts them.
+ * Keeps commands out of the log that the voters have no memory for (ADR 0041). The state machine checks again,
+ * which covers the commands in flight.
  */
 export class MemoryCheck {
-  private inFlightBytes = 0;
-
   constructor(private readonly modules: MemoryCheckModules) {}
 
   /** Proposes the command if it fits. Otherwise resolves with the refusal that the state machine would give. */
   propose(command: Command, options?: ProposeOptions): Promise<CommandReply> {
     const bytes = this.modules.view.memory.growthOf(command);
-    if (bytes <= 0) return this.modules.propose(command, options);
-    if (this.refusalOf(command, bytes) === undefined) return this.send(command, options, bytes);
+    if (bytes <= 0 || this.refusalOf(command, bytes) === undefined) return this.modules.propose(command, options);
     return this.proposeIfRoom(command, options);
   }
 
@@ -46,23 +40,12 @@ export class MemoryCheck {
    */
   private async proposeIfRoom(command: Command, options: ProposeOptions | undefined): Promise<CommandReply> {
     await this.modules.reads.pass(options?.timeoutMs ?? DEFAULT_WAIT_MS);
-    const bytes = this.modules.view.memory.growthOf(command);
-    const refusal = this.refusalOf(command, bytes);
-    return refusal === undefined ? this.send(command, options, bytes) : { type: 'refused', refusal };
+    const refusal = this.refusalOf(command);
+    return refusal === undefined ? this.modules.propose(command, options) : { type: 'refused', refusal };
   }
 
   private refusalOf(command: Command, bytes = this.modules.view.memory.growthOf(command)): CommandRefusal | undefined {
-    const { view, limits, roster } = this.modules;
-    // Each of the other members may have as much in flight as this one.
-    return view.memory.refusalOf(command, bytes, limits.current, this.inFlightBytes * roster.members.length);
-  }
-
-  private send(command: Command, options: ProposeOptions | undefined, bytes: number): Promise<CommandReply> {
-    const { view, propose } = this.modules;
-    if (view.featureLevel >= MEMORY_LIMITS_LEVEL) return propose(command, options);
-    this.inFlightBytes += bytes;
-    return propose(command, options).finally(() => {
-      this.inFlightBytes -= bytes;
-    });
+    const { view, limits } = this.modules;
+    return view.memory.refusalOf(command, bytes, limits.current);
   }
 }

@@ -63,6 +63,8 @@ export type DeathCause =
   | 'entryFailed'
   /** The log contains an entry that only a newer version can apply. */
   | 'programOutdated'
+  /** Running members keep the cluster below the lowest feature level at which this version serves. */
+  | 'outdatedPeers'
   | 'persistFailed'
   /** The log was removed, moved or replaced while this node was running. */
   | 'logLost'

@@ -16,6 +16,7 @@ import { LeaderLink } from '../leadership/leader-link.js';
 import type { ForwardCall } from '../leadership/leader-link.js';
 import { FeatureLevels } from '../leadership/feature-levels.js';
 import { LeadershipBoard } from '../leadership/leadership-board.js';
+import { LevelGate } from '../leadership/level-gate.js';
 import { ReadGate, type ReadGateModules } from '../leadership/read-gate.js';
 import { StampClock } from '../leadership/stamp-clock.js';
 import { membersOf } from '../members/roster.js';
@@ -71,6 +72,7 @@ export interface Replication {
   readonly stampClock: StampClock;
   readonly proposals: LeaderProposals;
   readonly link: LeaderLink;
+  readonly levelGate: LevelGate;
   readonly reads: ReadGate;
   readonly gateway: CommandGateway;
   readonly pacing: Pacing;
@@ -125,7 +127,13 @@ export function buildReplication(modules: ReplicationModules): Replication {
     },
   });
   const refusal: Refusal = () => refusalOf(modules, host);
-  const propose = proposer(gateway, state, refusal);
+  const levelGate = new LevelGate(DEFAULT_GATEWAY_LIMITS, {
+    view: state.view,
+    clock,
+    timers,
+    propose: (command, options) => proposeIfSupported(gateway, state.view, command, options),
+  });
+  const propose = proposer(levelGate, refusal);
   const host = buildHost(modules, health, {
     applied: (slot, entry, proposalIds) => {
       state.apply(slot, entry);
@@ -143,7 +151,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
     },
   });
   const { stampClock, proposals } = buildProposals(modules, { state, host, board });
-  const reads = buildReads(timers, { state, host, link, board }, refusal);
+  const reads = buildReads(timers, { state, host, link, board, levelGate }, refusal);
   const background = buildBackground(modules, { state, host, link, propose });
   const commands = modules.components.get('commands');
   const checkpoints = modules.components.get('checkpoints');
@@ -151,6 +159,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   state.onApplied((applied, envelopes) => {
     for (const { sequence, reply } of repliesTo(nodeId, log.incarnation, applied, envelopes))
       commands.run(() => gateway.settled(sequence, reply));
+    commands.run(() => levelGate.update());
     stateComparison.run(() => background.comparison.applied(applied.slot, () => state.stateHash()));
     checkpoints.run(() => background.checkpointWriter.applied());
     // `pacing` slows background work down while clients are active, so tell it about these commands. Leave out commands
@@ -159,6 +168,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   });
   state.onReplaced(() => {
     commands.run(() => gateway.stateReplaced());
+    commands.run(() => levelGate.update());
     stateComparison.run(() => background.comparison.replaced());
   });
   followMembers(state, modules.roster);
@@ -182,6 +192,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
     stampClock,
     proposals,
     link,
+    levelGate,
     reads,
     gateway,
     pacing,
@@ -242,7 +253,7 @@ function refusalOf({ diskLevel, roster }: ReplicationModules, host: ReplicaHost)
 
 function buildReads(
   timers: Timers,
-  { state, host, link, board }: Pick<Replication, 'state' | 'host' | 'link' | 'board'>,
+  { state, host, link, board, levelGate }: Pick<Replication, 'state' | 'host' | 'link' | 'board' | 'levelGate'>,
   refusal: Refusal,
 ): ReadGate {
   return new ReadGate({
@@ -251,28 +262,37 @@ function buildReads(
     serving: () => host.serving,
     readHere: () => host.read(),
     readAtLeader: () => link.readIndex(),
-    appliedThrough: (slot) => state.appliedThrough(slot),
+    appliedThrough: (slot) =>
+      levelGate.isOpen ? state.appliedThrough(slot) : levelGate.opened.then(() => state.appliedThrough(slot)),
     leadershipChange: () => board.nextChange(timers),
   });
 }
 
 /**
- * Builds the `propose` function, which refuses some commands up front. It refuses a command that needs a higher feature
- * level than the cluster has, because members running an older version would stop on it. It refuses all commands while
- * the disk is full, because they could not be applied and the caller would never get a reply.
+ * Builds the `propose` function. It refuses all commands while the disk is full, because they could not be applied and
+ * the caller would never get a reply.
  */
-function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refusal): Replication['propose'] {
+function proposer(levelGate: LevelGate, refusal: Refusal): Replication['propose'] {
   return (command, options = { sheddable: false }) => {
     const code = refusal();
     // `code` is set if the disk is full, or if this node is still joining or was removed. With a full disk, refuse
     // every command. In the other cases, refuse only job submissions (`sheddable`), and let other commands wait,
     // because those include this node's own commands.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
-    const level = state.view.featureLevel;
-    const needed = level < MAX_FEATURE_LEVEL ? neededFeatureLevel(command) : level;
-    if (needed <= level) return gateway.propose(command, options);
-    return Promise.resolve({ type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level } });
+    return levelGate.propose(command, options);
   };
+}
+
+/** Refuses a command that needs a higher feature level than the cluster has, because older members would stop on it. */
+function proposeIfSupported(
+  gateway: CommandGateway,
+  { featureLevel: level }: JobsView,
+  command: Command,
+  options: ProposeOptions,
+): Promise<CommandReply> {
+  const needed = level < MAX_FEATURE_LEVEL ? neededFeatureLevel(command) : level;
+  if (needed <= level) return gateway.propose(command, options);
+  return Promise.resolve({ type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level } });
 }
 
 function buildHost(

@@ -334,26 +334,6 @@ describe('checkpoint and snapshots (N=3)', () => {
     equalHashes();
   });
 
-  it('a feature level is raised through the log once all members support it and are reachable', async () => {
-    const { id } = group.followers()[0] as TestNode;
-    const level = group.featureLevel + 1;
-    group.featureLevel = level;
-    for (const one of group.ids) {
-      if (one === id) continue;
-      group.crash(one);
-      await group.startNode(one);
-    }
-    await group.until('a leader', () => group.leader() !== undefined);
-    await group.pass(6_000, 5);
-    expect(state(group.theLeader()).view.featureLevel).toBe(level - 1);
-    group.crash(id);
-    await group.pass(6_000, 5);
-    expect(state(group.theLeader()).view.featureLevel).toBe(level - 1);
-    await group.startNode(id);
-    await group.until('the level', () => group.all.every((node) => state(node).view.featureLevel === level));
-    equalHashes();
-  });
-
   it('P15: a member with a full disk reports it and writes no checkpoint, and resumes when there is room', async () => {
     const [full] = group.followers() as [TestNode];
     full.diskLevel = 'full';

@@ -221,17 +221,4 @@ describe('the estimate of a command before it is proposed', () => {
       expect(growthOf(command)).toBe(0);
     }
   });
-
-  it('covers all runs of a backfill while the state machine has no limits', () => {
-    driver = new WorkflowDriver({}, 12);
-    driver.command(setSchedule('a', aSpec()));
-    const backfill = {
-      type: 'backfillSchedule',
-      scheduleId: 'a',
-      revision: 1,
-      nominalMs: [1, 2, 3],
-      overlap: 'allowAll',
-    } as const;
-    expect(growthOf(backfill)).toBe(3 * specCharge(aSpec()));
-  });
 });

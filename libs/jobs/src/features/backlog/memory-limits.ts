@@ -35,11 +35,10 @@ export function refuseOverMemory(
   state: JobsState,
   addingBytes: number,
   limits = state.backlog.memoryLimits,
-  inFlightBytes = 0,
 ): StoredReply | undefined {
   if (addingBytes <= 0) return undefined;
   for (const { kind, memberId, limitBytes, jobBytes, definitionBytes } of poolsOf(state, limits)) {
-    const usedBytes = jobBytes + definitionBytes + inFlightBytes;
+    const usedBytes = jobBytes + definitionBytes;
     if (usedBytes + addingBytes <= limitBytes) continue;
     const facts = { kind, memberId, limitBytes, usedBytes, definitionBytes, addingBytes };
     return { type: 'refused', refusal: { code: 'memoryFull', ...facts } };
@@ -52,7 +51,6 @@ export function refuseDefinition(
   state: JobsState,
   addingBytes: number,
   limits = state.backlog.memoryLimits,
-  inFlightBytes = 0,
 ): StoredReply | undefined {
   if (addingBytes <= 0) return undefined;
   const usedBytes = definitionsCharge(state);
@@ -62,7 +60,7 @@ export function refuseDefinition(
     const facts = { kind: pool.kind, memberId: pool.memberId, limitBytes, usedBytes, addingBytes };
     return { type: 'refused', refusal: { code: 'definitionsFull', ...facts } };
   }
-  return refuseOverMemory(state, addingBytes, limits, inFlightBytes);
+  return refuseOverMemory(state, addingBytes, limits);
 }
 
 /**

@@ -62,13 +62,12 @@ describe('recovery to the state before a slot', () => {
 
   /** Recovers c1, and returns its new state and those of the jobs `lookedUp` that are in its history. */
   async function recover(
-    changes: Partial<RecoverOptions & { featureLevel: number }>,
+    changes: Partial<RecoverOptions>,
     lookedUp: readonly string[] = [],
   ): Promise<{ machine: JobsStateMachine; finished: readonly string[] }> {
     printed = '';
     const print = (text: string): void => void (printed += text);
-    const { featureLevel = MAX_FEATURE_LEVEL } = changes;
-    const modules = { ...REAL_MODULES, featureLevel, security: { insecure: true } as never, print };
+    const modules = { ...REAL_MODULES, featureLevel: MAX_FEATURE_LEVEL, security: { insecure: true } as never, print };
     const durable = await recoverGroup({ ...optionsOf('c1'), survivors: [], acceptLoss: false, ...changes }, modules);
     const finished = lookedUp.filter((jobId) => durable.history.find(jobId) !== undefined);
     await closeDurable(durable);
@@ -152,7 +151,6 @@ describe('recovery to the state before a slot', () => {
     const other = await writeMember(optionsOf('c2'), entries.slice(0, 3));
     await expect(recover({ beforeSlot: 4 })).rejects.toThrow('slot 3 is missing or damaged here');
     await expect(recover({ beforeSlot: 5 })).rejects.toThrow('log ends at slot 4');
-    await expect(recover({ beforeSlot: 4, featureLevel: 12 })).rejects.toThrow('leave out --feature-level-max');
     expect((await recover({ beforeSlot: 4, survivors: [other] })).machine.counts().ready).toBe(4);
   });
 

@@ -1,7 +1,7 @@
 import { UsageError } from '@synod/config';
 import { NOOP } from '@synod/consensus';
 import type { Slot } from '@synod/consensus';
-import { assignmentsOf, RECOVERY_HOLD_LEVEL } from '@synod/jobs';
+import { assignmentsOf } from '@synod/jobs';
 import type { JobsView, Omission } from '@synod/jobs';
 import { membersOf } from '../../../kernel/members/roster.js';
 import { EntryFailure } from '../../../kernel/state/entry-failure.js';
@@ -68,7 +68,7 @@ export async function readStateBeforeSlot(
   checkSurvivors(own, others);
   const members = [own, ...others];
   const log = new MergedLog(members);
-  checkSlot(beforeSlot, identity.base ?? 0, log, modules.featureLevel);
+  checkSlot(beforeSlot, identity.base ?? 0, log);
   const omitted = readOmittedEntries(log, beforeSlot);
   const rebuild = async () => {
     const rebuilt = await rebuildStateBefore(beforeSlot, durable, log, modules);
@@ -107,14 +107,8 @@ export async function readStateBeforeSlot(
   };
 }
 
-function checkSlot(beforeSlot: Slot, base: Slot, log: MergedLog, featureLevel: number): void {
+function checkSlot(beforeSlot: Slot, base: Slot, log: MergedLog): void {
   const refuse = (option: string, message: string) => new UsageError({ code: 'invalidValue', option }, message);
-  if (featureLevel < RECOVERY_HOLD_LEVEL) {
-    throw refuse(
-      'feature-level-max',
-      `--before-slot needs feature level ${RECOVERY_HOLD_LEVEL}: leave out --feature-level-max`,
-    );
-  }
   if (beforeSlot <= base) {
     throw refuse(
       'before-slot',
