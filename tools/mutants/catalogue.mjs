@@ -5,6 +5,7 @@ import { CONTROLS } from './catalogue/controls.mjs';
 import { DISASTER_MUTANTS } from './catalogue/disasters.mjs';
 import { DURABLE_STEP_MUTANTS } from './catalogue/durable-steps.mjs';
 import { FAIR_SHARE_MUTANTS } from './catalogue/fair-share.mjs';
+import { FEATURE_LEVEL_MUTANTS } from './catalogue/feature-levels.mjs';
 import { KEY_SETTINGS_MUTANTS } from './catalogue/key-settings.mjs';
 import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';
 import { LEASE_MUTANTS } from './catalogue/leases.mjs';
@@ -64,6 +65,7 @@ export const MUTANTS = Object.freeze([
     ...STREAM_MUTANTS,
     ...LIVENESS_MUTANTS,
     ...FAIR_SHARE_MUTANTS,
+    ...FEATURE_LEVEL_MUTANTS,
     ...KEY_SETTINGS_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
     ...QUEUE_CAP_MUTANTS,

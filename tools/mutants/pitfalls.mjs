@@ -42,4 +42,5 @@ export const PITFALLS = Object.freeze({
   P37: 'a job overtakes a stopped handler that it undoes or replaces, or does so without a warning',
   P38: 'a write takes effect twice, or after its caller has had a definite answer',
   P39: 'a select changes its winner, a race loses or repeats one of its sources, or a published value moves backwards',
+  P40: 'a feature level is raised outside the log, or a cluster never reaches the level at which it serves',
 });

@@ -29,9 +29,9 @@ describe(`requests at several limits at once (seed ${TEST_SEED})`, () => {
   beforeAll(async () => {
     const coordinatorArgs = ['--log-kept-slots', '100', '--log-kept-mib', '1'];
     cluster = await LocalCluster.create({ coordinators: 1, joining: 3, agents: 0, coordinatorArgs });
-    await cluster.startCoordinator('c1', ['--feature-level-max', '12']);
+    await cluster.startCoordinator('c1', ['--feature-level-max', '18']);
     connect('c1');
-    await untilLevel(12);
+    await untilLevel(18);
     // The second member receives every entry, so each request must also fit the messages between members.
     await cluster.joinCoordinator('c2');
   });
@@ -131,17 +131,17 @@ describe(`requests at several limits at once (seed ${TEST_SEED})`, () => {
     expect(members.flatMap(({ degraded = [] }) => degraded)).toEqual([]);
   }
 
-  itAcceptsLargeRequests(12);
+  itAcceptsLargeRequests(18);
 
   it('everything is read back after a crash', async () => {
     expected = await readBack();
     await cluster.process('c1').end('SIGKILL');
     await cluster.startMember('c1');
-    await untilLevel(13);
+    await untilLevel(19);
     await expectUnchanged();
   });
 
-  itAcceptsLargeRequests(13);
+  itAcceptsLargeRequests(19);
 
   it('finished jobs are read back from the history', async () => {
     for (const jobId of jobIds.filter((_id, index) => index % 2 === 0)) {

@@ -77,7 +77,7 @@ export class Fitness {
   isFit(peer: NodeId): boolean {
     const report = this.recentReportOf(peer);
     if (report?.happy !== true) return false;
-    // A member that reports no lag is older than 0.5, and refuses a hand-over after a stall.
+    // A stalled member takes a hand-over only if its host measures how slow it is.
     return report.unfitReason === '' || (report.unfitReason === 'eventLoop' && report.lagMs > 0);
   }
 

@@ -17,6 +17,8 @@ const ADVICE: Readonly<Record<string, string>> = {
   needsSnapshot: 'fell behind what the others have in their logs and fetches their state; it comes back by itself',
   installingSnapshot: 'puts the state that it fetched in place; it comes back by itself',
   damagedRecords: 'found damaged records in its log and fetches them from the others: look at its disk',
+  featureLevel:
+    'serves once the leader has raised the feature level; if this lasts, start the missing members, or upgrade the leader',
   outputGap: 'fetches copies of job output that it missed; wait for that before you replace another member',
   historyGap: 'fetches records of finished jobs that it missed; until then it asks the others for them',
   oldCopies: 'runs on an older copy of its disk: start it with the newest',

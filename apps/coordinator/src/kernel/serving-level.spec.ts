@@ -1,12 +1,15 @@
 import { FIRST_FEATURE_LEVEL, MAX_FEATURE_LEVEL, MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command } from '@synod/jobs';
+import { openMemoryCheckpointStore, openMemoryLogStore } from '@synod/storage';
+import { seedGroup } from '../features/backup/restore-backup.js';
 import { aSpec, watched } from '../testing/basics.spec-support.js';
 import { TestGroup } from '../testing/group.spec-support.js';
+import { newMachine } from './replica/replication.js';
 
 const SUBMISSION: Command = { type: 'submitJobs', specs: [aSpec()], idempotencyKey: '' };
 const OLD_LEVEL = MIN_SERVING_LEVEL - 1;
 
-describe('the serving level (N=3)', () => {
+describe('the serving level', () => {
   let group: TestGroup;
 
   beforeEach(() => {
@@ -78,6 +81,28 @@ describe('the serving level (N=3)', () => {
     await group.pass(100);
     expect(levelAndHashOf('c1')).toEqual(levelAndHashOf('c2'));
   });
+
+  it.each([
+    ['restored', undefined],
+    ['recovered to the state before a slot', { beforeSlot: 1, lostAfterMs: 0 }],
+  ])(
+    'a cluster that was %s from an old state raises its level through the log while it is held',
+    async (_how, omission) => {
+      group = new TestGroup(1);
+      const { identity } = (await start('c1')).log;
+      group.stop();
+      const disk = group.diskOf('c1');
+      const log = await openMemoryLogStore({ disk: disk.log, identityIfNew: () => identity });
+      const checkpoint = openMemoryCheckpointStore({ disk: disk.checkpoint });
+      await seedGroup({ log, checkpoint }, newMachine(MAX_FEATURE_LEVEL), group.clock.wallMs(), omission);
+      await Promise.all([log.close(), checkpoint.close()]);
+
+      const { kernel } = await start('c1');
+      expect(kernel.view.featureLevel).toBe(FIRST_FEATURE_LEVEL);
+      await group.outcome('a read', kernel.reads.pass(60_000));
+      expect(kernel.view).toMatchObject({ featureLevel: MAX_FEATURE_LEVEL, hold: expect.any(Object) as object });
+    },
+  );
 
   it('a rolling upgrade from the serving level raises it once all members support more and are reachable', async () => {
     group = await TestGroup.start(3, MIN_SERVING_LEVEL);

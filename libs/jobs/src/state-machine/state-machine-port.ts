@@ -322,8 +322,7 @@ export interface JobsStateMachine extends JobsView {
    * Prepares this state for a new cluster that replaces the old one. The new cluster's log starts after slot `base`,
    * which must be higher than any slot that the old cluster may have used. If the state comes from a backup, pass
    * `restoredAtMs`. The new cluster is then paused, and starts no jobs until an operator runs `synod cluster release`.
-   * If the state is the one before a log entry that was left out, pass `omission` too. That raises the feature level to
-   * `RECOVERY_HOLD_LEVEL`.
+   * If the state is the one before a log entry that was left out, pass `omission` too.
    */
   beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void;
   /** Replaces a named secret's ciphertext outside the log. Call it only on a backup's state, before `beginNewGroup`. */

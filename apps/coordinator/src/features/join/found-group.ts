@@ -57,13 +57,15 @@ export async function foundGroup(
   const answers = new Map<string, FirstStart>([[id, first]]);
   if (members.length === 1) return foundedBy(modules, answers);
   const missing = (): Member[] => members.filter((member) => !answers.has(member.id));
+  const others = members.filter((member) => member.id !== id);
   const server = await startFoundingServer(modules, missing);
   const clients = new ClientPool(services.PaxosService, modules.security, { isFounding: true });
   /** The last error from each member that hasn't answered, by member id. */
   const reasons = new Map<string, string>();
   try {
     for (let waitedMs = 0; ; waitedMs += GREET_INTERVAL_MS) {
-      const replies = await Promise.all(missing().map((member) => greet(modules, clients, member, reasons)));
+      // Members that have answered are asked again, because they may have founded the group with one that is now down.
+      const replies = await Promise.all(others.map((member) => greet(modules, clients, member, reasons)));
       const group = replies.find((reply) => reply?.group)?.group;
       if (group) {
         const identity = adoptExistingGroup(modules, group) ?? (await whenExcluded(group));

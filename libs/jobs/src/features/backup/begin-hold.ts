@@ -1,6 +1,4 @@
-import { RECOVERY_HOLD_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { raiseFeatureLevel } from '../feature-levels/set-feature-level.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { allStepsOf } from '../../model/records/workflows/step-graph.js';
@@ -22,9 +20,6 @@ export function holdAfterRestore(state: JobsState, restoredAtMs: number): void {
  * has to do what the earlier release would have done.
  */
 export function holdAfterRecovery(state: JobsState, restoredAtMs: number, omission: Omission): void {
-  // An older coordinator would take the hold's new field for damage, and discard the checkpoint. With the higher level,
-  // it asks for a newer version instead. The new group has a single member, so no other member has to agree.
-  raiseFeatureLevel(state, RECOVERY_HOLD_LEVEL);
   const earlier = state.hold;
   if (earlier !== undefined && earlier.recovery === undefined) return holdAfterRestore(state, restoredAtMs);
   const lostAfterMs = Math.max(omission.lostAfterMs ?? longestLostAfterMs(state), earlier?.lostAfterMs ?? 0);

@@ -1,6 +1,6 @@
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { aScheduleSpec, aSpec, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
-import { RECOVERY_HOLD_LEVEL } from '../../model/records/feature-levels.js';
+import { MIN_SERVING_LEVEL } from '../../model/records/feature-levels.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import type { InnerSpec } from '../../model/records/jobs/job.js';
 import { aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
@@ -106,6 +106,7 @@ describe('a cluster that was recovered to the state before a slot', () => {
 
   it('is released in slices, and stays frozen until the last one', () => {
     const sliced = new Driver({ maxJobsPerSlice: 2 });
+    sliced.raiseLevel(MIN_SERVING_LEVEL);
     const jobIds = sliced.submit(aSpec(ONCE), aSpec(ONCE), aSpec(ONCE));
     recover(sliced, { jobs: jobIds.map((jobId) => ({ jobId })), runs: [] });
     expect(release(sliced)).toMatchObject({ failedJobs: 2, more: true });
@@ -113,19 +114,13 @@ describe('a cluster that was recovered to the state before a slot', () => {
     expect(release(sliced)).toEqual({ type: 'released', failedJobs: 3, schedules: 0 });
   });
 
-  it('has a checkpoint that this version reads, and that an older one refuses as too new rather than damaged', () => {
+  it('keeps its low feature level and its hold in a checkpoint, because only the log raises the level', () => {
     const old = new Driver();
     old.raiseLevel(9);
     recover(old, { jobs: [{ jobId: old.submitOne(ONCE) }], runs: [] });
     const { machine } = old;
-    const restore = (maxFeatureLevel: number) =>
-      restoreJobsStateMachine(
-        { maxFeatureLevel },
-        machine.appliedSlot,
-        recordsOf(checkpointOf(machine.records())),
-        machine.stateHash(),
-      );
-    expect(restore(RECOVERY_HOLD_LEVEL).hold).toEqual(machine.hold);
-    expect(() => restore(12)).toThrow(expect.objectContaining({ code: 'featureLevelUnsupported' }) as Error);
+    const records = recordsOf(checkpointOf(machine.records()));
+    const restored = restoreJobsStateMachine({}, machine.appliedSlot, records, machine.stateHash());
+    expect([restored.featureLevel, restored.hold]).toEqual([9, machine.hold]);
   });
 });

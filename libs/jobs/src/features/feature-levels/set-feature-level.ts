@@ -17,16 +17,11 @@ import { resumeStrandedRuns } from '../../life-cycle/replaced-runs.js';
  */
 export function setFeatureLevel(state: JobsState, entry: EntryContext, { level }: SetFeatureLevel): StoredReply {
   const levelBefore = state.featureLevel;
-  raiseFeatureLevel(state, level);
+  assert(level <= state.options.maxFeatureLevel, 'the feature level is supported', () => `${level}`);
+  if (levelBefore < REVISIONS_RISE_LEVEL && level >= REVISIONS_RISE_LEVEL) state.passOwnRevisions();
+  state.raiseLevel(level);
+  state.bundles.levelRaised();
   if (levelBefore < REPLACED_RUNS_LEVEL && level >= REPLACED_RUNS_LEVEL) resumeStrandedRuns(state, entry);
   if (levelBefore === JOURNALS_V2_LEVEL && level >= FINAL_RETURNS_LEVEL) state.lastSlotOfLevel14 = entry.slot;
   return { type: 'featureLevelSet', level: state.featureLevel };
-}
-
-/** The part of {@link setFeatureLevel} that changes no job, and so needs no log entry. */
-export function raiseFeatureLevel(state: JobsState, level: number): void {
-  assert(level <= state.options.maxFeatureLevel, 'the feature level is supported', () => `${level}`);
-  if (state.featureLevel < REVISIONS_RISE_LEVEL && level >= REVISIONS_RISE_LEVEL) state.passOwnRevisions();
-  state.raiseLevel(level);
-  state.bundles.levelRaised();
 }

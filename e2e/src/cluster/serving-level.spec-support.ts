@@ -1,0 +1,41 @@
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { featureLevels } from '../harness/earlier.js';
+import { until } from '../index.js';
+import type { LocalCluster } from '../index.js';
+
+/** The level at which a cluster serves while a member is missing. */
+export const SERVING_LEVEL = 18;
+
+/** Submits a job that no worker runs, and returns its id. */
+export async function submitWaitingJob(cluster: LocalCluster): Promise<string> {
+  return (await cluster.client.submit({ handler: { handler: 'nobody' } })).jobId;
+}
+
+/** Starts this repository's build on a member's directory, and expects it to exit with `advice` and change nothing. */
+export async function expectRefusedStart(cluster: LocalCluster, id: string, advice: RegExp): Promise<void> {
+  const before = fileHashes(cluster.dataOf(id));
+  cluster.apps = undefined;
+  await expect(cluster.startMember(id)).rejects.toThrow('ended before it was ready (2)');
+  await until('the advice', () => advice.test(cluster.process(id).stderr) || undefined);
+  expect(fileHashes(cluster.dataOf(id))).toEqual(before);
+}
+
+/** Waits until all three members are above the serving level with equal states, and expects the jobs to be there. */
+export async function expectWholeCluster(cluster: LocalCluster, jobIds: readonly string[]): Promise<void> {
+  await until(
+    'the highest level',
+    async () => Math.min(...(await featureLevels(cluster))) > SERVING_LEVEL || undefined,
+  );
+  expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
+  for (const jobId of jobIds) expect(await cluster.client.get(jobId)).toMatchObject({ state: 'ready' });
+}
+
+/** Leaves out lock files, which every reader writes. */
+function fileHashes(directory: string): Record<string, string> {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && !entry.name.startsWith('lock'))
+    .map((entry) => join(entry.parentPath, entry.name));
+  return Object.fromEntries(files.map((file) => [file, createHash('sha1').update(readFileSync(file)).digest('hex')]));
+}
