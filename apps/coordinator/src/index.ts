@@ -40,7 +40,7 @@ export { podChanges } from './features/pods/pod-changes.js';
 export { queueKeyRpcs } from './features/queues/queue-key-rpcs.js';
 export { queueRpcs } from './features/queues/queue-rpcs.js';
 export { dayTimesField, frequencyOf } from './features/schedules/day-times.js';
-export { datesField, datesOf } from './features/schedules/run-dates.js';
+export { datesOf } from './features/schedules/run-dates.js';
 export { scheduleRpcs } from './features/schedules/schedule-rpcs.js';
 export { ScheduleTimes } from './features/schedules/schedule-times.js';
 export { JournalWriter } from './features/workers/journal-writer.js';

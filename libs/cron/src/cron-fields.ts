@@ -125,11 +125,6 @@ export function refuseForeignWeekdays(expression: string): void {
   throw cronInvalid(DAY_OF_WEEK.name, dayOfWeek, allowed);
 }
 
-/** Whether a step follows a single value, as in `5/15`. Versions before 0.5 can't parse that form. */
-export function hasStepFromValue(expression: string): boolean {
-  return expression.split(/[\s,]/).some((item) => /^\w+\//.test(item));
-}
-
 /** Matches a weekday number, but not the 2 in `mon#2` or a step size. */
 const WEEKDAY_NUMBER = /(?<![#/\d])\d(?!\d)/g;
 

@@ -1,5 +1,4 @@
 export { CronError, timingFieldOf } from './cron-error.js';
-export { hasStepFromValue } from './cron-fields.js';
 export { hasMoreTimesADay } from './times-a-day.js';
 export {
   dateAt,

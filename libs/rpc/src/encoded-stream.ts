@@ -20,7 +20,7 @@ export interface EncodedStreamListener<Response> {
 
 /**
  * Calls a bidirectional method on its strict path (ADR 0025), with requests that are already encoded. The stream has no
- * deadline. A server before version 0.3 fails it with UNIMPLEMENTED.
+ * deadline.
  */
 export function openStrictStream<Response>(
   client: Client,

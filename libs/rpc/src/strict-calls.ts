@@ -2,18 +2,16 @@
  * Keeps an older server from ignoring a request's new fields, as protobuf would (ADR 0025).
  *
  * A request that sets a field added after the first 0.2 release goes to the method's strict path, and names those
- * fields in a header. That release has no such path and answers UNIMPLEMENTED. Later releases refuse the call unless
- * they know every named field. All other requests go to the usual path.
+ * fields in a header. A server refuses the call unless it knows every named field.
+ * All other requests go to the usual path.
  */
-import { credentials, InterceptingCall, status } from '@grpc/grpc-js';
-import type { ChannelInterface, ClientOptions, ClientUnaryCall, Interceptor, ServiceDefinition } from '@grpc/grpc-js';
-import { addedFieldsIn, isAddedField, methodShape, services } from '@synod/wire';
+import type { ClientOptions, Interceptor, ServiceDefinition } from '@grpc/grpc-js';
+import { addedFieldsIn, isAddedField, methodShape } from '@synod/wire';
 import type { CallGuard } from './admission.js';
 import { withHeader } from './bearer.js';
 import type { CallContext } from './call-context.js';
-import { isUnanswered, rpcError } from './rpc-error.js';
+import { rpcError } from './rpc-error.js';
 import type { RpcError } from './rpc-error.js';
-import { toGrpcStatus, toRpcError } from './status-details.js';
 
 const USED_FIELDS_HEADER = 'synod-used-fields';
 
@@ -73,14 +71,14 @@ export function strictWhenNeeded(
     if (message === undefined || typeof request !== 'object' || request === null) return call;
     const fields = addedFieldsIn(message, request);
     if (fields.length === 0) return call;
-    const strict = [withHeader(USED_FIELDS_HEADER, fields.join(',')), explainUnimplemented(fields, call.channel)];
+    const usedFields = withHeader(USED_FIELDS_HEADER, fields.join(','));
     return {
       ...call,
       // The interceptors add headers, and the caller may use its metadata again for another request.
       metadata: call.metadata.clone(),
       methodDefinition: { ...method, path: strictPathOf(method.path) },
       // In grpc-js, the interceptors of a call replace those of its client.
-      callOptions: { ...callOptions, interceptors: [...interceptors, ...strict] },
+      callOptions: { ...callOptions, interceptors: [...interceptors, usedFields] },
     };
   };
 }
@@ -94,42 +92,6 @@ function requestTypesOf(definition: ServiceDefinition): ReadonlyMap<string, stri
     types.set(path, methodShape(service, method).request);
   }
   return types;
-}
-
-/**
- * Turns the UNIMPLEMENTED with which the first 0.2 release answers a strict call into the refusal that later releases
- * send. A gRPC server that is no coordinator gives the same answer, so the server is first asked for a method that
- * every coordinator has. If it lacks that method too, or doesn't answer, the call ends with the status of that probe.
- */
-function explainUnimplemented(fields: readonly string[], channel: ChannelInterface): Interceptor {
-  return (options, nextCall) => {
-    let probe: ClientUnaryCall | undefined;
-    return new InterceptingCall(nextCall(options), {
-      start: (metadata, _listener, next) => {
-        next(metadata, {
-          onReceiveStatus: (received, passOn) => {
-            if (received.code !== status.UNIMPLEMENTED) return passOn(received);
-            // With a channel to use, the client ignores its address and credentials.
-            const client = new services.JobService('', credentials.createInsecure(), { channelOverride: channel });
-            probe = client.getJob({}, metadata.clone(), { deadline: options.deadline ?? Infinity }, (error) => {
-              const isCoordinator = error === null || isFromCoordinator(toRpcError(error));
-              passOn(isCoordinator ? toGrpcStatus(serverTooOld(fields).facts) : error);
-            });
-          },
-        });
-      },
-      cancel: (next) => {
-        probe?.cancel();
-        next();
-      },
-    });
-  };
-}
-
-/** Whether the error of the probe is the answer of a server that has the probed method. */
-function isFromCoordinator(error: RpcError): boolean {
-  if (error.status === 'UNIMPLEMENTED') return error.reason !== '';
-  return error.status !== 'CANCELLED' && !isUnanswered(error);
 }
 
 function serverTooOld(fields: readonly string[]): RpcError {

@@ -1,6 +1,5 @@
 import { CommandRefusedError } from '@synod/contracts';
-import { neededFeatureLevel } from '@synod/jobs';
-import type { Command, CommandReply, JobsView, SetSchedule, SubmitJobs } from '@synod/jobs';
+import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import type { ProposeOptions } from '../kernel/commands/gateway-options.js';
 import type { ReadGate } from '../kernel/leadership/read-gate.js';
@@ -50,17 +49,4 @@ export function expectReply<Type extends CommandReply['type']>(
   if (reply.type === 'refused') throw new CommandRefusedError(reply.refusal);
   if (reply.type !== type) throw new TypeError(`reply ${reply.type} to a command that is answered by ${type}`);
   return reply as Extract<CommandReply, { type: Type }>;
-}
-
-/**
- * Makes a command decodable by all coordinators. Older versions don't know the `source` field (who submitted the job,
- * and from which file). So that field is removed while the cluster's feature level still allows such versions.
- */
-export function readableBy<Given extends SubmitJobs | SetSchedule>(
-  { featureLevel }: Pick<JobsView, 'featureLevel'>,
-  command: Given,
-): Given {
-  if (command.source === undefined || featureLevel >= neededFeatureLevel(command)) return command;
-  const { source: _, ...readable } = command;
-  return readable as Given;
 }

@@ -44,7 +44,7 @@ export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
 
 /**
  * Encodes commands of one type as one item of a log entry. They all get the timestamp of the first. The caller makes
- * sure that they fit in an entry, and that the cluster has reached `JOINED_COMMANDS_LEVEL`.
+ * sure that they fit in an entry.
  */
 export function encodeCommands(envelopes: readonly CommandEnvelope[]): Uint8Array {
   const [first] = envelopes;

@@ -79,7 +79,7 @@ function readSettings(wire: WireQueueSettings, violations: Violations): QueueSet
   };
 }
 
-/** Reads the settings that need feature level 11. Unused settings are left out, so that older clusters accept the rest. */
+/** Reads the settings by which teams share a cluster. Unused settings are left out. */
 function readSharingSettings(wire: WireQueueSettings, violations: Violations): Partial<QueueSettings> {
   const integer = (field: string, value: unknown, min: number, max: number) =>
     value === undefined || value === null ? undefined : violations.integer('settings', field, value, { min, max });
@@ -95,7 +95,7 @@ function readSharingSettings(wire: WireQueueSettings, violations: Violations): P
   };
 }
 
-/** Reads the settings of retention. Unused settings are left out, so that older clusters accept the rest. */
+/** Reads the settings of retention. Unused settings are left out. */
 function readRetention(wire: WireQueueSettings, violations: Violations): Partial<QueueSettings> {
   const duration = (field: string, value: unknown) => {
     if (value === undefined || value === null) return undefined;

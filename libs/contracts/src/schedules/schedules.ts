@@ -292,7 +292,7 @@ export function backfillScheduleFromWire(request: WireBackfillScheduleRequest): 
   };
 }
 
-/** With `maxRunning`, the runs beyond that number wait. A limit of 1 is left out, so that it needs no feature level. */
+/** With `maxRunning`, the runs beyond that number wait. A limit of 1 is left out, because it is the default. */
 function readBackfillTurns(
   request: WireBackfillScheduleRequest,
   violations: Violations,

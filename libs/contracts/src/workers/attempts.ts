@@ -225,14 +225,12 @@ export interface AssignedAttempt extends AttemptRef {
   readonly cleansUp?: true | undefined;
 }
 
-/** What an assignment needs if both the cluster and the worker support journals. */
+/** What an assignment needs if the worker supports journals. */
 export interface JournalSupport {
   /** The text from which the keys of the handler's steps derive. */
   readonly scope: string;
   /** Version 2 adds retries of steps, messages, restarts and cleaning up. */
   readonly version: 1 | 2 | 3 | 4;
-  /** Whether the cluster's feature level lets a job clean up after its final timeout. */
-  readonly cleansUpAfterTimeout?: boolean | undefined;
   /** Whether an earlier attempt may have run a step after the journal's last entry. */
   readonly mayHaveUnrecordedStep?: boolean | undefined;
   /** The cluster's time, from which the worker computes the rest of a step's back-off. */
@@ -242,12 +240,11 @@ export interface JournalSupport {
 /**
  * Converts an assignment to its wire form. `before` is the previous assignment in the same message. If both are child
  * jobs with the same parent, step and spec, the shared data is not sent again: the spec is omitted, and the input holds
- * only `index` and `item`. `acceptsRetryAdvice` says whether the cluster's feature level allows such advice.
+ * only `index` and `item`.
  */
 export function assignmentToWire(
   assigned: AssignedAttempt,
   before?: AssignedAttempt,
-  acceptsRetryAdvice = false,
   journals?: JournalSupport,
 ): WireAssignmentInput {
   const { spec, input, gpus, failedAttempts = 0 } = assigned;
@@ -258,7 +255,7 @@ export function assignmentToWire(
     before.input?.parent === input.parent &&
     before.input.step === input.step;
   const inputs = input === undefined ? inputsOf(assigned) : input.inputs;
-  const timed = assigned.cleansUp && journals?.cleansUpAfterTimeout ? withTimeToCleanUp(spec, failedAttempts) : spec;
+  const timed = assigned.cleansUp && journals !== undefined ? withTimeToCleanUp(spec, failedAttempts) : spec;
   const wire: WireAssignmentInput = {
     jobId: assigned.jobId,
     attempt: assigned.attempt,
@@ -272,7 +269,7 @@ export function assignmentToWire(
   if (assigned.prefetched) wire.prefetched = true;
   if (failedAttempts > 0) wire.failedAttempts = failedAttempts;
   if (spec.task.kind !== 'handler') return wire;
-  if (acceptsRetryAdvice) wire.acceptsRetryAdvice = true;
+  wire.acceptsRetryAdvice = true;
   if (journals !== undefined) {
     wire.journalScope = journals.scope;
     if (journals.mayHaveUnrecordedStep) wire.mayHaveUnrecordedStep = true;
@@ -287,7 +284,7 @@ export function assignmentToWire(
     wire.journalVersion = journals.version;
     if (assigned.journal !== undefined) wire.assignedAtMs = journals.nowMs;
     if (assigned.cleansUp) wire.cleansUp = true;
-    else if (spec.cleanUpTimeoutMs !== undefined && journals.cleansUpAfterTimeout) wire.cleansUpAfterTimeout = true;
+    else if (spec.cleanUpTimeoutMs !== undefined) wire.cleansUpAfterTimeout = true;
     if (assigned.cleansUp && assigned.journal?.cleanUp?.overtook) wire.overtakes = true;
   }
   if (spec.retry !== undefined) {
@@ -325,12 +322,9 @@ const NOT_FOR_WORKERS = [
  * after it ends.
  */
 function forWorker(spec: JobSpec): JobSpec {
-  // Workers before version 0.6 don't know the policy `allow`, and those before 0.7 don't know `cancel`.
-  const hidesPolicy = spec.onDuplicate === 'allow' || spec.onDuplicate === 'cancel';
-  if (!hidesPolicy && NOT_FOR_WORKERS.every((name) => spec[name] === undefined)) return spec;
+  if (NOT_FOR_WORKERS.every((name) => spec[name] === undefined)) return spec;
   const copy: { -readonly [Name in keyof JobSpec]: JobSpec[Name] } = { ...spec };
   for (const name of NOT_FOR_WORKERS) delete copy[name];
-  if (hidesPolicy) delete copy.onDuplicate;
   return copy;
 }
 

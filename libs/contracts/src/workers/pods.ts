@@ -36,9 +36,6 @@ const OUTCOMES = {
   POD_OUTCOME_ABANDONED: 'abandoned',
 } as const;
 
-/** A launcher of version 0.6 shows a disruption only by beginning the status with its reason. */
-const DISRUPTION_STATUS = /^((Eviction|Preemption|Deletion|Termination)By|Evicted: The node)/;
-
 export function readPodLauncher(wire: WirePodLauncher, prefix: string, violations: Violations): PodLauncher {
   violations.list(prefix, 'templates', wire.templates, POD_TEMPLATES_MAX);
   return {
@@ -66,7 +63,7 @@ export function podSyncFromWire(request: WireSyncPodsRequest): PodSync {
     name,
     ...(quota !== '' && { quota: quota.slice(0, POD_STATUS_MAX_CHARACTERS) }),
     outcome: OUTCOMES[outcome],
-    disrupted: disrupted ?? DISRUPTION_STATUS.test(status),
+    disrupted: disrupted ?? false,
     status: shortLine(status),
   }));
   return { workerId, incarnation, pods };

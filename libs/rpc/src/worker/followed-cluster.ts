@@ -11,8 +11,7 @@ export interface Followed {
 
 /**
  * Creates the error that says a coordinator belongs to an old cluster, which a restore from backup has since replaced.
- * Normally the outdated coordinator raises this error itself. Coordinators of older versions don't, so the worker
- * raises it too.
+ * Normally the outdated coordinator raises this error itself. The worker checks its Welcome too.
  */
 export function clusterOutdated(): Error {
   return rpcError(

@@ -136,7 +136,6 @@ export class WorkerSession {
    */
   #reportedUnhealthy = false;
   #knowsReady = false;
-  #knowsResize = false;
   #copiesOutput = false;
   #isLeaving = false;
   #announcing: CancelTimer | undefined;
@@ -189,10 +188,9 @@ export class WorkerSession {
     this.#giveUp(undefined);
   }
 
-  /** Changes the capacity of an open session. An older coordinator gets a new session, whose Hello has that capacity. */
+  /** Changes the capacity of an open session. */
   resize(capacity: number): void {
-    if (this.#knowsResize) this.#stream?.write({ resize: { capacity } });
-    else this.renew();
+    this.#stream?.write({ resize: { capacity } });
   }
 
   /**
@@ -374,7 +372,6 @@ export class WorkerSession {
     this.#failures = 0;
     this.#slowOpenings = 0;
     this.#knowsReady = welcome.knowsReady;
-    this.#knowsResize = welcome.knowsResize;
     this.#copiesOutput = welcome.copiesOutput;
     if (this.#copiesOutput) this.#startAnnouncing();
     if (this.#draining !== undefined) this.#sendDraining(this.#draining);

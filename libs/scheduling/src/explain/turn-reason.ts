@@ -1,4 +1,4 @@
-import { laneOf, letsRunsOverlap, maxRunningOf, RUN_TURNS_LEVEL } from '@synod/jobs';
+import { laneOf, letsRunsOverlap, maxRunningOf } from '@synod/jobs';
 import type { JobRecord, JobsView } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
@@ -37,7 +37,7 @@ function ruleOf(view: JobsView, job: JobRecord, scheduleId: string): string {
 
 function orderOf(view: JobsView, job: JobRecord, [firstId]: readonly string[]): string {
   const first = firstId === undefined ? undefined : view.job(firstId);
-  if (view.featureLevel < RUN_TURNS_LEVEL || first === undefined) return '';
+  if (first === undefined) return '';
   if (laneOf(job) === 'makeUp') return '; regular runs go first';
   return laneOf(first) === 'makeUp' ? '; it goes before the backfilled and retried runs that still wait' : '';
 }

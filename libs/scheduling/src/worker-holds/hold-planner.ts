@@ -1,4 +1,4 @@
-import { isSchedulable, SHARING_LEVEL, workerHold } from '@synod/jobs';
+import { isSchedulable, workerHold } from '@synod/jobs';
 import type { Contender, JobsView, SetWorkerHolds, WorkerHold } from '@synod/jobs';
 import { HoldReview } from './hold-review.js';
 import { Stalls } from './stalls.js';
@@ -44,7 +44,6 @@ export class HoldPlanner {
     const stored = this.view.workerHolds.stored();
     this.stalls.prune();
     const candidates = this.candidates(stored);
-    if (this.view.featureLevel < SHARING_LEVEL) return undefined;
     const holds = candidates.some(({ isDue }) => isDue) ? this.decide(candidates, isReachable) : [];
     const isStored = (hold: WorkerHold): boolean => stored.some((other) => workerHold.equal(hold, other));
     return holds.length === stored.length && holds.every(isStored) ? undefined : { type: 'setWorkerHolds', holds };

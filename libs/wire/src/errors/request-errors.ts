@@ -116,7 +116,7 @@ export const REQUEST_ERRORS = {
     status: 'FAILED_PRECONDITION',
     retry: 'no',
     meaning:
-      "The client doesn't know a field that its edit would remove, or can't read a payload or result that is in the value store.",
+      "The client doesn't know a field that its edit would remove, or can't read a payload or result that is in the value store. A worker is too old to open a session.",
     action: 'Upgrade the client. Your own gRPC client can [name the fields that it knows](protocol.md#clients).',
   },
   FEATURE_LEVEL_TOO_LOW: {

@@ -1,5 +1,4 @@
 import { option, UsageError } from '@synod/config';
-import { ACCESS_LEVEL } from '@synod/jobs';
 import type { AccessMode } from '@synod/jobs';
 import { clusterKeyIn, isLoopback, ownCertificate, parseAddress } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
@@ -49,7 +48,6 @@ export function checkRequireTokens(
 export interface FoundingAccess {
   readonly access?: 'open' | 'tokens' | undefined;
   readonly requireTokens?: boolean | undefined;
-  readonly featureLevel: number;
   readonly listen: string;
   readonly security: RpcSecurity;
 }
@@ -60,7 +58,7 @@ export interface FoundingAccess {
  * would be open, and nobody has asked for that.
  */
 export function foundedWithTokens(
-  { access, requireTokens, featureLevel, listen, security }: FoundingAccess,
+  { access, requireTokens, listen, security }: FoundingAccess,
   members: number,
 ): boolean {
   if (access === 'open') return false;
@@ -80,8 +78,6 @@ export function foundedWithTokens(
       'with --access tokens the coordinators must authenticate each other: give each a certificate from `synod tls issue`, or give all the same --cluster-key-file',
     );
   }
-  if (featureLevel < ACCESS_LEVEL)
-    throw unusable(`tokens need feature level ${ACCESS_LEVEL}: leave out --feature-level-max, or give --access open`);
   return true;
 }
 

@@ -40,8 +40,6 @@ export class HttpCall extends EventEmitter {
     this.identity = peerIdentity(socket, socket as Partial<TLSSocket>);
     this.deadlineMs = Date.now() + timeoutMsOf(headers['prefer']);
     this.metadata.set(KNOWN_FIELDS_HEADER, fieldsKnownTo(headers['user-agent']));
-    // The Python library of 0.2 is the only HTTP client that a handler must recognize, and metadata can't hold every text.
-    if (headers['user-agent'] === 'synod-python') this.metadata.set('user-agent', 'synod-python');
     const authorization = authorizationOf(headers, cookieName);
     if (authorization) this.metadata.set('authorization', asMetadata(authorization));
     for (const name of WRITE_HEADERS) {

@@ -25,10 +25,7 @@ export interface AccessOptions {
 
 /** How long this coordinator waits when it asks another coordinator for its list of callers that were denied access. */
 const REPORT_DEADLINE_MS = 1_000;
-/**
- * The delay before the `setAccess` command is retried. A new cluster refuses that command until it has enabled the
- * feature level that supports tokens.
- */
+/** The delay before the `setAccess` command is proposed again, if the mode is still not recorded. */
 const RETRY_MS = 100;
 
 /** Implements token management, the access mode and the audit log. Individual calls are authorized in `api/access`. */

@@ -27,11 +27,11 @@ const PEER_DEADLINE_MS = 2_000;
 /** Sets the budget for unfinished jobs, finds the voters' memory limits, and reports what is short of room. */
 export function backlogFeature(kernel: Kernel, { propose, transport }: BacklogOptions) {
   const { view, memory: own, memoryLimits: limits, identity, clock, timers, logger } = kernel;
-  const ask = async (id: NodeId): Promise<Partial<ProcessMemory>> => {
+  const ask = async (id: NodeId): Promise<ProcessMemory | undefined> => {
     const options = { deadlineMs: PEER_DEADLINE_MS };
     const status = await callUnary(transport.clusterClient(id), 'getMemberStatus', { brief: true }, options);
-    if (status.clusterId !== identity.clusterId) return {};
-    const { memoryBytes = 0, heapLimitBytes = 0 } = status.member ?? {};
+    if (status.clusterId !== identity.clusterId || status.member === null) return undefined;
+    const { memoryBytes, heapLimitBytes } = status.member;
     return { memoryBytes: Number(memoryBytes), heapLimitBytes: Number(heapLimitBytes) };
   };
   const reachablePeers = (): NodeId[] => {

@@ -1,13 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Logger, Timers } from '@synod/base';
-import { MEMORY_LIMITS_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobsView, MemoryLimit } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { VoterLimits } from '../../kernel/memory/voter-limits.js';
 
 export interface LimitPublisherModules {
-  readonly view: Pick<JobsView, 'memory' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'memory'>;
   readonly limits: Pick<VoterLimits, 'current'>;
   /** Proposes a command on this leader. If leadership changes, the command is not forwarded to the new leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
@@ -29,8 +28,7 @@ export class LimitPublisher implements LeaderTask {
 
   private check(): number | Promise<number> {
     const { view, limits } = this.modules;
-    const isDue = view.featureLevel >= MEMORY_LIMITS_LEVEL && !isDeepStrictEqual(limits.current, view.memory.limits());
-    return isDue ? this.publish(limits.current) : CHECK_INTERVAL_MS;
+    return isDeepStrictEqual(limits.current, view.memory.limits()) ? CHECK_INTERVAL_MS : this.publish(limits.current);
   }
 
   private async publish(limits: readonly MemoryLimit[]): Promise<number> {

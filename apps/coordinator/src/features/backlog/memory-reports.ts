@@ -8,8 +8,8 @@ export interface MemoryReportsModules {
   readonly reachablePeers: () => readonly NodeId[];
   /** Identifies a member's stream to this coordinator, which a restart of that member replaces. */
   readonly streamFrom: (id: NodeId) => object | undefined;
-  /** Asks a member for its memory. A member of an older version reports only some of it, or nothing. */
-  readonly ask: (id: NodeId) => Promise<Partial<ProcessMemory>>;
+  /** Asks a member for its memory. Resolves with undefined if another cluster answers at its address. */
+  readonly ask: (id: NodeId) => Promise<ProcessMemory | undefined>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
 }
@@ -53,10 +53,9 @@ export class MemoryReports {
 
   private async ask(id: NodeId, stream: object | undefined): Promise<void> {
     // A member that doesn't answer keeps its last known limit.
-    const { memoryBytes, heapLimitBytes } = await this.modules.ask(id).catch((): Partial<ProcessMemory> => ({}));
-    if (!memoryBytes) return;
+    const memory = await this.modules.ask(id).catch(() => undefined);
+    if (!memory?.memoryBytes) return;
     if (stream !== undefined) this.answeredStreams.add(stream);
-    // An older member reports no heap limit. A guess that is too low would refuse jobs during an upgrade.
-    this.modules.limits.learn(id, { memoryBytes, heapLimitBytes: heapLimitBytes || memoryBytes });
+    this.modules.limits.learn(id, memory);
   }
 }

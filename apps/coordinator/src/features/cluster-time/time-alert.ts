@@ -1,12 +1,12 @@
 import type { Clock, Logger, Timers } from '@synod/base';
-import { isRecovering, TIME_RESET_LEVEL } from '@synod/jobs';
+import { isRecovering } from '@synod/jobs';
 import type { Command, JobsView } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { timeWarnings } from './time-warnings.js';
 
 export interface TimeAlertModules {
-  readonly view: Pick<JobsView, 'notifications' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'notifications'>;
   /** Resolves with the time that a majority of the hosts' clocks shows, or with undefined if no majority agrees. */
   readonly survey: () => Promise<number | undefined>;
   readonly clusterTimeMs: () => number;
@@ -36,9 +36,7 @@ export class TimeAlert implements LeaderTask {
   private async check(): Promise<number> {
     const { view, survey, clusterTimeMs } = this.modules;
     const subscribers = view.notifications.all().filter(({ spec }) => spec.on.includes('cluster'));
-    if (view.featureLevel < TIME_RESET_LEVEL || (subscribers.length === 0 && this.alerted().size === 0)) {
-      return CHECK_INTERVAL_MS;
-    }
+    if (subscribers.length === 0 && this.alerted().size === 0) return CHECK_INTERVAL_MS;
     const agreedMs = await survey();
     if (agreedMs === undefined) return CHECK_INTERVAL_MS;
     const warnings = timeWarnings(clusterTimeMs() - agreedMs);

@@ -175,7 +175,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
   });
 }
 
-/** Leaves out the members that are unreachable, or too old to report their memory. */
+/** Leaves out the members that are unreachable. */
 function knownMemories(members: readonly WireMemberInput[]): MemberMemory[] {
   return members.flatMap(({ id = '', memoryBytes }) => (memoryBytes ? { id, memoryBytes: Number(memoryBytes) } : []));
 }

@@ -11,7 +11,6 @@ export class FutureSchedules {
   private readonly planned = new Map<string, ScheduleSpec | undefined>();
   private hasCycle: boolean | undefined;
   private readonly graph: ScheduleGraph = {
-    featureLevel: () => this.view.featureLevel,
     specOf: (id) => (this.planned.has(id) ? this.planned.get(id) : this.view.schedule(id)?.spec),
     mayCloseCycle: () => (this.hasCycle ??= this.searchForCycle()),
     // A dependent that the plan creates, or makes wait, reports a problem of that wait itself.
@@ -74,10 +73,7 @@ export class FutureSchedules {
 
   private stopsBeingUpstream(scheduleId: string): boolean {
     const spec = this.planned.get(scheduleId);
-    return (
-      spec === undefined ||
-      (this.view.dependentsOf(scheduleId).length > 0 && unfitnessOf(spec, this.view.featureLevel) !== undefined)
-    );
+    return spec === undefined || (this.view.dependentsOf(scheduleId).length > 0 && unfitnessOf(spec) !== undefined);
   }
 
   private upstreamsOf(scheduleId: string): readonly string[] {

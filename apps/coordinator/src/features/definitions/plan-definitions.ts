@@ -1,22 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import {
-  boundOf,
-  CommandRefusedError,
-  conflictText,
-  deletionOf,
-  RequestRefusedError,
-  specBytes,
-  specBytesBound,
-} from '@synod/contracts';
+import { boundOf, conflictText, deletionOf, RequestRefusedError, specBytes, specBytesBound } from '@synod/contracts';
 import type { GivenDefinition } from '@synod/contracts';
-import {
-  bundlesOf,
-  DEFINITION_KINDS,
-  definitionIdOf,
-  definitionKey,
-  isDeletion,
-  WORKFLOW_CORRECTIONS_LEVEL,
-} from '@synod/jobs';
+import { bundlesOf, DEFINITION_KINDS, definitionIdOf, definitionKey, isDeletion } from '@synod/jobs';
 import type { DefinitionCommand, DefinitionId, JobsView, Judgement, SetDefinition } from '@synod/jobs';
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -59,10 +44,6 @@ export async function planDefinitions(
   { definitions, pruneSet }: { readonly definitions: readonly GivenDefinition[]; readonly pruneSet: string },
   call: CallContext,
 ): Promise<WireDefinitionChangeInput[]> {
-  const level = view.featureLevel;
-  if (level < WORKFLOW_CORRECTIONS_LEVEL) {
-    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: WORKFLOW_CORRECTIONS_LEVEL, level });
-  }
   const planned: PlannedCommand[] = [];
   let workflowBytes = 0;
   for await (const definition of inTurns(inCreationOrder(definitions), call)) {

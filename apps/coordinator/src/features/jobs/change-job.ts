@@ -1,5 +1,4 @@
 import { cancelJobFromWire, changeJobFromWire, signalRequestFromWire } from '@synod/contracts';
-import { ROUNDS_LEVEL } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { ENUM_NAMES } from '@synod/wire';
@@ -13,7 +12,6 @@ import { clearOutput } from './clear-output.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import { handleRetry } from './retry-job.js';
 import { signalJob } from './signal-job.js';
-import { isUserKey } from './signal-keys.js';
 import { untilChildrenChanged } from './waits.js';
 import type { WaitModules } from './waits.js';
 
@@ -66,9 +64,7 @@ export function changeRpcs(context: RpcContext & WaitModules) {
         example: { data: '{"replicas": 3}' },
       },
       handler: unary(async (request, call) => {
-        const hasUserKey = () => context.view.featureLevel >= ROUNDS_LEVEL && isUserKey(request.idempotencyKey, call);
-        const modules = { ...modulesFor(call), hasUserKey };
-        const { outcome, ...details } = await signalJob(modules, signalRequestFromWire(request));
+        const { outcome, ...details } = await signalJob(modulesFor(call), signalRequestFromWire(request));
         return { outcome: ENUM_NAMES.SignalOutcome[outcome], ...details };
       }),
     },

@@ -10,16 +10,7 @@ import type {
   RetryJob,
   SubmitJobs,
 } from '@synod/jobs';
-import {
-  bundlesOf,
-  valuesOf,
-  CARRIED_INPUTS_LEVEL,
-  carriedInputs,
-  lacksSecretResults,
-  lacksSecrets,
-  submittedSpec,
-  withInputs,
-} from '@synod/jobs';
+import { carriedInputs, lacksSecretResults, lacksSecrets, submittedSpec, withInputs } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { findJobFor } from '../../api/access/caller.js';
@@ -105,13 +96,7 @@ export async function changeJob({ propose, findJob }: EndedJobModules, command: 
  * is a run of that schedule too.
  */
 export function copyOf(job: JobRecord, featureLevel: number): Pick<SubmitJobs, 'specs' | 'isCopy' | 'isRun'> {
-  const spec = specToResubmit(job, featureLevel);
-  return {
-    specs: [spec],
-    // Only a job with bundles or values is marked as a copy, because the first 0.2 release can't read the mark.
-    ...(bundlesOf(spec).length + valuesOf(spec).length > 0 && { isCopy: true }),
-    ...(job.firing !== undefined && featureLevel >= CARRIED_INPUTS_LEVEL && { isRun: true }),
-  };
+  return { specs: [specToResubmit(job, featureLevel)], isCopy: true, ...(job.firing !== undefined && { isRun: true }) };
 }
 
 /** Returns the spec for a copy of `job`, without its delay, start time and expiry time. */

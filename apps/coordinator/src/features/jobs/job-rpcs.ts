@@ -23,7 +23,7 @@ import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/
 import { duration } from '../../api/http/query-time.js';
 import { notKeptOf, ofPage } from '../../api/not-kept.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
-import { leaderWaitMs, patienceOf, readableBy } from '../../api/rpc-context.js';
+import { leaderWaitMs, patienceOf } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { showValuesOfJob } from '../../api/shown-values.js';
 import type { History } from '../../kernel/history/history.js';
@@ -390,7 +390,7 @@ async function submit(
       await modules.reads.pass(leaderWaitMs(remainingMs()));
       await checkHoldable(modules.view, submission.specs, fieldOf);
     }
-    return modules.submissions.submit(readableBy(modules.view, submission), call, remainingMs(), write);
+    return modules.submissions.submit(submission, call, remainingMs(), write);
   });
   const { jobIds, replayed, duplicates, handlerConflict } = submitted;
   const warning = submission.source?.file ? undefined : roomWarningOf(submission.specs);

@@ -3,7 +3,6 @@ import {
   awaitsAfterRetry,
   childNameAt,
   cutsJournal,
-  DURABLE_STEPS_LEVEL,
   EMPTY_JOURNAL,
   findCalledJobs,
   hasHandlers,
@@ -106,17 +105,12 @@ export async function prepareJournalRetry(
   job: JobRecord,
   asked: RetryJob,
 ): Promise<{ readonly command: RetryJob; readonly journal?: JournalSummary }> {
-  const level = modules.featureLevel();
-  if (level < DURABLE_STEPS_LEVEL) {
-    if (!cutsJournal(asked)) return { command: asked };
-    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: DURABLE_STEPS_LEVEL, level });
-  }
   if (asked.ifRevision !== undefined && asked.ifRevision !== job.revision && isFinal(job)) {
     throw new CommandRefusedError({ code: 'revisionMismatch', revision: job.revision });
   }
   const childJournal = await journalOfNamedChild(modules, job, asked);
   const wanted = { ...asked, ...(childJournal && { childJournal }) };
-  const plan = planJournalRetry(job, wanted, level);
+  const plan = planJournalRetry(job, wanted, modules.featureLevel());
   if ('code' in plan) throw new CommandRefusedError(plan);
   const { journals, resumedCalls, returnedMessages, resumesCleanUp, laterPayloads, ...ofJournals } = plan;
   if (journals.some(lacksSecretResults)) throw secretResultsNotKept(job.jobId);

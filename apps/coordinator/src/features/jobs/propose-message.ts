@@ -2,7 +2,7 @@
 // recipient, and answers `valueNotUploaded` if the data has to go to the value store (ADR 0090).
 import { createHash } from 'node:crypto';
 import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
-import { STORED_MESSAGES_LEVEL, withStoredData } from '@synod/jobs';
+import { withStoredData } from '@synod/jobs';
 import type { CommandRefusal, CommandReply, SendMessage, ValueRef } from '@synod/jobs';
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -27,9 +27,6 @@ export async function proposeMessage(
   if (sizeBytes <= JOURNAL_VALUE_MAX_BYTES) return proposeSmall(modules, message, call);
 
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
-  if (modules.view.featureLevel < STORED_MESSAGES_LEVEL) {
-    throw tooLarge(sizeBytes, `until all coordinators are upgraded to feature level ${STORED_MESSAGES_LEVEL}`);
-  }
   const reply = await (message.dataRef ? propose(modules, message, call) : proposeLarge(modules, message, call));
   const refusal = refusalOf(reply);
   if (refusal?.code === 'messageUndeliverable' && refusal.cause === 'secretPayload') {
@@ -41,9 +38,7 @@ export async function proposeMessage(
 
 async function proposeSmall(modules: MessageModules, message: SendMessage, call: CallContext): Promise<CommandReply> {
   const { view, storeValue } = modules;
-  if (storeValue === undefined || view.featureLevel < STORED_MESSAGES_LEVEL || view.values.store() === undefined) {
-    return propose(modules, message, call);
-  }
+  if (storeValue === undefined || view.values.store() === undefined) return propose(modules, message, call);
   const reply = await propose(modules, { ...message, storable: true }, call);
   if (!asksForUpload(reply, '')) return reply;
 

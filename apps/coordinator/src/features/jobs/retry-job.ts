@@ -38,14 +38,13 @@ export async function handleRetry(
   const { view, reads } = context;
   const modules = { ...changingFor(context, call), readPoint: () => reads.pass(leaderWaitMs(call.remainingMs)) };
   const asked = retryJobFromWire(request);
-  const target = await retryOfChild(modules, asked, view);
+  const target = await retryOfChild(modules, asked);
   const job = await modules.findJob(target.jobId);
   const { keepResults, dryRun } = request;
   const { command: located, alsoFrom, markSucceeded } = locateSteps(job, target, request);
-  const { featureLevel } = view;
-  const marking = withMarks(job, located, markSucceeded, featureLevel);
+  const marking = withMarks(job, located, markSucceeded);
   const wanted = await withCorrection(context, request, call, job, marking);
-  const planned = await planRetry(job, wanted, { alsoFrom, keepResults, dryRun, featureLevel });
+  const planned = await planRetry(job, wanted, { alsoFrom, keepResults, dryRun, featureLevel: view.featureLevel });
   const { plan } = planned;
   const journals = journalRetryModules(context);
   const { command, journal } =
@@ -90,6 +89,5 @@ async function withCorrection(
   if (job?.firing !== undefined) checkUpstreamsOfRun(view, job.firing.scheduleId, spec, call);
   if (hasDemands(spec)) await checkHoldable(view, [spec], () => 'spec');
   const corrected = { ...correctedRetry(job, command, spec), ...source };
-  const options = { keepResults: request.keepResults, featureLevel: view.featureLevel };
-  return job === undefined ? corrected : retryOfCorrectedRun(job, corrected, options);
+  return job === undefined ? corrected : retryOfCorrectedRun(job, corrected, request);
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { checkSignalName } from '@synod/contracts';
 import type { SignalRequest } from '@synod/contracts';
-import { findSignal, hasItems, isSameSignal, stepsOf, takesSignalOnly } from '@synod/jobs';
+import { findSignal, hasItems, isMarkedKey, isSameSignal, stepsOf, takesSignalOnly } from '@synod/jobs';
 import type { JobRecord, SignalHandler } from '@synod/jobs';
 import { expectReply } from '../../api/rpc-context.js';
 import { isFinal } from '../../kernel/state/job-lookup.js';
@@ -12,8 +12,6 @@ import { checkTakesSignals, missingNameError, signalRefusal } from './signal-ref
 interface SignalModules extends EndedJobModules {
   /** Resolves once `findJob` sees every write that was acknowledged before the call. */
   readonly readPoint: () => Promise<unknown>;
-  /** Whether the command is to say that the user chose the idempotency key. That needs feature level 15. */
-  readonly hasUserKey: () => boolean;
 }
 
 /** What became of an accepted signal. The API's message SignalJobResponse describes the fields. */
@@ -55,7 +53,7 @@ async function warningOfApproval(
 }
 
 async function signalHandler(
-  { propose, findJob, hasUserKey }: SignalModules,
+  { propose, findJob }: SignalModules,
   job: JobRecord,
   name: string,
   request: SignalRequest,
@@ -63,7 +61,7 @@ async function signalHandler(
   checkTakesSignals(job, await hasTasks(findJob, job), name);
   checkSignalName(name);
   if (lacksParentJob(job) && !isFinal(job)) throw parentNotStarted(job, 'give the signal when that has started');
-  const reply = await propose({ ...commandFor(job, name, request), ...(hasUserKey() && { hasUserKey: true }) });
+  const reply = await propose(commandFor(job, name, request));
   // The state machine doesn't know a job that has finished and moved to the job history.
   const isInHistory = reply.type === 'refused' && reply.refusal.code === 'jobUnknown';
   const { outcome, waitsFor } = isInHistory ? ENDED : expectReply(reply, 'jobSignalled');
@@ -99,6 +97,7 @@ function commandFor(
     ...(part !== undefined && isChildName(jobId) ? { jobId: part.parent, part: part.index } : { jobId }),
     name,
     ...(idempotencyKey === '' ? {} : { key: createHash('sha256').update(keyed).digest('base64url') }),
+    ...(idempotencyKey !== '' && !isMarkedKey(idempotencyKey) && { hasUserKey: true }),
     ...content,
   };
 }

@@ -1,15 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
-import {
-  hasTraceContext,
-  aliasedSpecsOf,
-  hasUniqueKey,
-  SpecsHasher,
-  STAGING_LEVEL,
-  UNTRACED_KEYS_LEVEL,
-  withoutTraceContext,
-} from '@synod/jobs';
+import { hasTraceContext, aliasedSpecsOf, hasUniqueKey, SpecsHasher, withoutTraceContext } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs, WriteTry } from '@synod/jobs';
 import { ConcurrencyLimiter, invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -22,7 +14,7 @@ import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 export interface SubmissionsModules extends Pick<RpcContext, 'propose'> {
-  readonly view: Pick<JobsView, 'featureLevel' | 'knowsKey' | 'isStillStaged'>;
+  readonly view: Pick<JobsView, 'knowsKey' | 'isStillStaged'>;
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly jobChanges: Pick<JobChanges, 'next'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -75,7 +67,7 @@ export class Submissions {
   ): Promise<Submitted> {
     const { view, clock } = this.modules;
     const endMs = clock.monotonicMs() + leaderWaitMs(remainingMs);
-    const isStaged = submission.specs.length > this.sizes.maxUnstagedJobs && view.featureLevel >= STAGING_LEVEL;
+    const isStaged = submission.specs.length > this.sizes.maxUnstagedJobs;
     if (isStaged) refuseUniqueKeys(submission.specs);
     const reply = await (isStaged
       ? this.stageInTurn(submission, call, endMs, write)
@@ -136,7 +128,7 @@ export class Submissions {
     const pacer = pacing.begin();
     const stagingId = randomUUID();
     const staged = { stagingId, jobCount: specs.length - sliceJobs, ...(await hashInSlices(specs, pacer)) };
-    const isTraced = view.featureLevel >= UNTRACED_KEYS_LEVEL && specs.some(hasTraceContext);
+    const isTraced = specs.some(hasTraceContext);
     const untraced = isTraced && { untracedHash: await hashInSlices(specs, pacer, withoutTraceContext) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;

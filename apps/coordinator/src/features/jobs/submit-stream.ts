@@ -14,7 +14,6 @@ import type { Pacing } from '../../kernel/pacing.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import { LazyTimeouts } from '../../kernel/time/lazy-timeouts.js';
 import { queueDefaults } from '../../api/queue-defaults.js';
-import { stampOf } from '../writes/index.js';
 import type { SubmissionTry } from '../writes/index.js';
 import { readSubmission } from './read-submission.js';
 import { scanMessage } from './stream-submissions.js';
@@ -94,7 +93,7 @@ export function submitStreamHandler(modules: SubmitStreamModules, submit: Submit
         length < LARGE_REQUEST_BYTES ? undefined : workingMemory.enter(length, { signal: call.signal }),
       open: (message) => scanMessage(message, call.signal),
       answer,
-      repliesOf: (answers) => bundles(answers, advise, String(stampOf(view))),
+      repliesOf: (answers) => bundles(answers, advise, String(view.appliedSlot)),
     });
     await ends.allSent();
   });

@@ -1,4 +1,4 @@
-import { isIdentityName, MAX_JOIN_TOKEN_USES, parseJoinToken, PROCESS_ROLES } from '@synod/base';
+import { isIdentityName, MAX_JOIN_TOKEN_USES, PROCESS_ROLES } from '@synod/base';
 import type { Clock } from '@synod/base';
 import { apiError, invalidArgument, isUnanswered, RpcError } from '@synod/rpc';
 import type { WireInviteMemberRequest } from '@synod/wire';
@@ -68,13 +68,10 @@ async function askOthers({ others, ask }: InviteModules): Promise<Invitation> {
   const unreachable: string[] = [];
   for (const other of others) {
     try {
-      const invitation = await ask(other);
-      // Accept only a token that can be exchanged for a certificate. A coordinator with an older version ignores that
-      // part of the request and returns a plain join token. In that case, ask the next coordinator.
-      if (parseJoinToken(invitation.token) !== undefined) return invitation;
+      return await ask(other);
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
-      if (error.reason === NO_KEY || error.reason === 'NOT_LEADER' || error.status === 'UNIMPLEMENTED') continue;
+      if (error.reason === NO_KEY || error.reason === 'NOT_LEADER') continue;
       if (!isUnanswered(error)) throw error;
       unreachable.push(other);
     }

@@ -62,7 +62,7 @@ export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | 
         return await requestJoin(modules, clients.get(address));
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
-        if (isFinal(error))
+        if (FATAL_STATUSES.has(error.status))
           throw new UsageError({ code: 'invalidCombination', option: 'join' }, `${address}: ${error.message}`);
         if (attempt < join.length)
           logger.warn({ address, reason: error.message }, 'cannot join the group yet: retrying');
@@ -75,15 +75,6 @@ export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | 
     cancelTimer();
     clients.close();
   }
-}
-
-/**
- * Whether a retry would be refused in the same way. A refusal for a low feature level is temporary, because a new group
- * raises its level once all of its founders run. A coordinator with `--auto-join` may itself have become a founder
- * while it was trying to join the previous group, and finds that out after this round of attempts.
- */
-function isFinal({ status, reason }: RpcError): boolean {
-  return FATAL_STATUSES.has(status) && reason !== 'FEATURE_LEVEL_TOO_LOW';
 }
 
 async function requestJoin(

@@ -22,8 +22,6 @@ export class BacklogAlert {
 
   /** Returns what to propose, or undefined if there is no news. */
   review(usage: BacklogUsage, incidents: readonly IncidentRecord[]): ReviewIncidents['backlog'] {
-    // The budget is unset below feature level 12, where the state machine doesn't support this alert.
-    if (usage.budgetBytes === undefined) return undefined;
     if (this.warnings(usage, RECOVERY_MARGIN).length === 0) {
       this.isReported = false;
       return incidents.some(isActiveBacklogAlert) ? { warnings: [] } : undefined;

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timers } from '@synod/base';
-import { COMPONENT_ALERTS_LEVEL, isRecovering } from '@synod/jobs';
+import { isRecovering } from '@synod/jobs';
 import type { Command, IncidentRecord, JobsView, NotificationRecord } from '@synod/jobs';
 import type { Component, Degradation } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
@@ -13,7 +13,7 @@ type Degraded = Pick<Degradation, 'component' | 'reason'>;
 export interface ComponentAlertsModules {
   readonly clusterId: string;
   readonly coordinatorId: string;
-  readonly view: Pick<JobsView, 'notifications' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'notifications'>;
   /** The ids of all members, including this one. */
   readonly memberIds: () => readonly string[];
   /** Asks a member for its degraded components. Rejects if the member doesn't answer. */
@@ -55,7 +55,6 @@ export class ComponentAlerts implements LeaderTask {
 
   private async review(): Promise<number> {
     const { view, memberIds, propose, logger } = this.modules;
-    if (view.featureLevel < COMPONENT_ALERTS_LEVEL) return CHECK_INTERVAL_MS;
     const { reasons, silent } = await this.askMembers(memberIds());
     const active = view.notifications.incidents().filter(isActiveComponentAlert);
     const subscribers = this.subscribers();

@@ -1,4 +1,3 @@
-import { LARGE_BACKLOG_LEVEL } from '@synod/jobs';
 import type { NotificationSpec } from '@synod/jobs';
 import { callUnary } from '@synod/rpc';
 import type { ProposeFor } from '../../api/rpc-context.js';
@@ -87,8 +86,7 @@ export function notificationsFeature(
   const monitor = new AlertMonitor({
     coordinatorId,
     memoryBytes,
-    // Below this level there is no budget, which tells the monitor that the state machine can't record the alert.
-    backlog: () => view.backlog(view.featureLevel < LARGE_BACKLOG_LEVEL ? [] : kernel.memoryLimits.current),
+    backlog: () => view.backlog(kernel.memoryLimits.current),
     view,
     peers: () => kernel.replicaStatus()?.peers ?? [],
     propose: kernel.proposeAsLeader,

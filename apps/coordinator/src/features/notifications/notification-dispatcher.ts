@@ -1,6 +1,5 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import { shownReceiver } from '@synod/contracts';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '@synod/jobs';
 import type { Command, IncidentRecord, JobsView, OutboxMessage } from '@synod/jobs';
 import type { Component } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
@@ -12,7 +11,7 @@ import type { Outcome } from './outcome.js';
 import type { Send } from './send.js';
 
 export interface NotificationDispatcherModules extends MessageSource {
-  readonly view: Pick<JobsView, 'notifications' | 'timeMs' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'notifications' | 'timeMs'>;
   readonly send: Send;
   /** Finds the child job that explains an incident about a workflow or an array. */
   readonly failedChild: (incident: IncidentRecord) => Promise<FailedChild | undefined>;
@@ -99,7 +98,7 @@ export class NotificationDispatcher implements LeaderTask {
   }
 
   private async deliver(message: OutboxMessage): Promise<void> {
-    const { view, propose, logger } = this.modules;
+    const { propose, logger } = this.modules;
     const {
       order,
       to,
@@ -111,8 +110,7 @@ export class NotificationDispatcher implements LeaderTask {
       if (outcome.error !== '')
         logger.warn({ notification, to: shownReceiver(to), why: outcome.error }, 'a notification did not arrive');
       if (retryAfterMs !== undefined) this.pauses.set(order, { to, untilMs: this.nowMs() + retryAfterMs });
-      const recordsWait = retryAfterMs !== undefined && view.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
-      await propose({ type: 'reportMessage', order, ...outcome, ...(recordsWait && { retryAfterMs }) });
+      await propose({ type: 'reportMessage', order, ...outcome, ...(retryAfterMs !== undefined && { retryAfterMs }) });
     } catch (error) {
       logger.info({ error, notification }, 'the outcome of a notification was not recorded: it may be sent again');
     } finally {

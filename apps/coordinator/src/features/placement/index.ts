@@ -52,7 +52,7 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
     logger,
     propose: kernel.proposeAsLeader,
   });
-  const placer = new SubmissionPlacer({ plannerLoop, planner, view, component: kernel.component });
+  const placer = new SubmissionPlacer({ plannerLoop, planner, component: kernel.component });
   const refiller = new SlotRefiller({ plannerLoop, prefetch, component: kernel.component });
   kernel.amendProposals((commands) => refiller.amend(commands));
   kernel.amendProposals((commands) => placer.amend(commands));

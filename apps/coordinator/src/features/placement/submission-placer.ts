@@ -1,6 +1,6 @@
 import { decodeCommand, encodeCommand, isJoined, mayBeSubmission } from '@synod/contracts';
-import { ASSIGN_ON_SUBMISSION_LEVEL, parseJobId } from '@synod/jobs';
-import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView, SubmitJobs } from '@synod/jobs';
+import { parseJobId } from '@synod/jobs';
+import type { AppliedEntry, CommandEnvelope, JobSpec, SubmitJobs } from '@synod/jobs';
 import type { Planner } from '@synod/scheduling';
 import type { AmendedBatch } from '../../kernel/commands/leader-proposals.js';
 import { isEncoded } from '../../kernel/commands/outgoing-command.js';
@@ -11,7 +11,6 @@ import type { PlannerLoop } from './planner-loop.js';
 export interface SubmissionPlacerModules {
   readonly plannerLoop: Pick<PlannerLoop, 'planSubmission'>;
   readonly planner: Pick<Planner, 'passTurn'>;
-  readonly view: Pick<JobsView, 'featureLevel'>;
   readonly component: Pick<Component, 'fail'>;
 }
 
@@ -40,7 +39,6 @@ export class SubmissionPlacer {
 
   /** Returns the batch with a worker for its job, or undefined if the planner has to assign the batch's jobs later. */
   amend(commands: readonly OutgoingCommand[]): AmendedBatch | undefined {
-    if (this.modules.view.featureLevel < ASSIGN_ON_SUBMISSION_LEVEL) return undefined;
     try {
       const submission = findLoneSubmission(commands);
       return submission && this.place(commands, submission);

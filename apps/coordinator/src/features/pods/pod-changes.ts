@@ -1,9 +1,9 @@
 import type { ObservedPod, PodSync } from '@synod/contracts';
 import { splitBySize } from '@synod/base';
-import { afterQuota, POD_QUOTAS_LEVEL, POD_REASONS_LEVEL } from '@synod/jobs';
+import { afterQuota } from '@synod/jobs';
 import type { ActiveAttempt, AttemptReport, Command, JobsView } from '@synod/jobs';
 
-type PodsView = Pick<JobsView, 'worker' | 'job' | 'activeAttempts' | 'featureLevel'>;
+type PodsView = Pick<JobsView, 'worker' | 'job' | 'activeAttempts'>;
 type PodNote = Extract<Command, { type: 'notePods' }>['pods'][number];
 
 /** What follows from a launcher's list of pods. */
@@ -76,9 +76,9 @@ function endOfClaimed(view: PodsView, { name, outcome, status }: ObservedPod): C
 
 function noteOf(view: PodsView, launcherId: string, pod: ObservedPod): PodNote[] {
   const { name, status } = pod;
-  const known = pod.disrupted && view.featureLevel >= POD_REASONS_LEVEL ? view.worker(name)?.pod : undefined;
+  const known = pod.disrupted ? view.worker(name)?.pod : undefined;
   if (known !== undefined && !known.disrupted) return [{ name, status, disrupted: true }];
-  const note = { name, status, ...(pod.quota && view.featureLevel >= POD_QUOTAS_LEVEL && { quota: pod.quota }) };
+  const note = { name, status, ...(pod.quota && { quota: pod.quota }) };
   return hasNewStatus(view, launcherId, note) ? [note] : [];
 }
 

@@ -3,7 +3,7 @@ import { firingWeight, MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { BackfillSchedule, JobsView, ScheduleRecord } from '@synod/jobs';
 import type { BackfillTime } from './backfill-times.js';
 import { dayTimesField } from './day-times.js';
-import { datesField } from './run-dates.js';
+import { datesOf } from './run-dates.js';
 import type { ScheduleTimes } from './schedule-times.js';
 
 export type BackfillTerms = Pick<
@@ -16,7 +16,7 @@ export type BackfillTerms = Pick<
  * after the previous one was applied, because that may have fixed the times of a day.
  */
 export function* backfillCommands<Time extends BackfillTime>(
-  { view, times }: { readonly view: Pick<JobsView, 'featureLevel' | 'needsDayTimes'>; readonly times: ScheduleTimes },
+  { view, times }: { readonly view: Pick<JobsView, 'needsDayTimes'>; readonly times: ScheduleTimes },
   record: ScheduleRecord,
   wanted: readonly Time[],
   terms: BackfillTerms,
@@ -27,19 +27,19 @@ export function* backfillCommands<Time extends BackfillTime>(
     const batch = wanted.slice(start, start + perCommand);
     const nominalMs = batch.map((time) => time.nominalMs);
     const dayOffMs = batch.filter(({ isDayOff }) => isDayOff).map((time) => time.nominalMs);
-    const datesOfTimes = datesField(view, record, nominalMs).dates;
-    const dates = datesOfTimes && batch.map(({ date }) => date);
+    const datesOfTimes = datesOf(record, nominalMs);
+    const dates = batch.map(({ date }) => date);
     // The ledger would call a run moved if its time lies on another day than the one that it is for.
     const originalDates = times
       .originalDatesField(record, nominalMs)
-      .originalDates?.map((original, index) => (dates?.[index] === datesOfTimes?.[index] ? original : dates?.[index]));
+      .originalDates?.map((original, index) => (dates[index] === datesOfTimes[index] ? original : dates[index]));
     const command: BackfillSchedule = {
       type: 'backfillSchedule',
       scheduleId,
       revision,
       nominalMs,
       ...terms,
-      ...(dates && { dates }),
+      dates,
       ...dayTimesField(view, times, record, dates),
       ...(originalDates && { originalDates: originalDates.map((date = '') => date) }),
       ...(dayOffMs.length > 0 && { dayOffMs }),

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { checkScheduleValues, CommandRefusedError } from '@synod/contracts';
 import type { BackfillQuery } from '@synod/contracts';
 import type { Period } from '@synod/cron';
-import { OUTDATED_RUNS_LEVEL } from '@synod/jobs';
 import type { BackfillKey, ScheduleRecord } from '@synod/jobs';
 import type { BackfillTerms } from './backfill-commands.js';
 import { BackfillReport } from './backfill-report.js';
@@ -69,10 +68,6 @@ function checkQuery(
   { params, missing, downstream }: BackfillQuery,
   key: BackfillKey | undefined,
 ): void {
-  const level = view.featureLevel;
-  if ((downstream || key) && level < OUTDATED_RUNS_LEVEL) {
-    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: OUTDATED_RUNS_LEVEL, level });
-  }
   // A schedule without times still has days, and what those have made outdated can be repaired.
   if (!(missing && downstream)) requireTiming(record, downstream ? 'repair' : 'backfill');
   checkScheduleValues(record.spec.params, params);

@@ -2,7 +2,7 @@
 import type { NominalTimes } from '@synod/base';
 import { hasMoreTimesADay, readPeriod } from '@synod/cron';
 import type { Period } from '@synod/cron';
-import { DAY_TIMES_LEVEL, MAX_TIMES_A_DAY, MAX_TIMES_OF_LONG_DAY } from '@synod/jobs';
+import { MAX_TIMES_A_DAY, MAX_TIMES_OF_LONG_DAY } from '@synod/jobs';
 import type { DueSchedule, Frequency, JobsView, ScheduleRecord, ScheduleSpec } from '@synod/jobs';
 import { endOf, hasMovedRuns } from './schedule-times.js';
 import type { ScheduleTimes } from './schedule-times.js';
@@ -46,12 +46,11 @@ function computeTimes(times: ScheduleTimes, record: ScheduleRecord, date: string
 
 /** Returns the field `dayTimes` of a command that creates runs for these dates, or no field if it needs none. */
 export function dayTimesField(
-  view: Pick<JobsView, 'featureLevel' | 'needsDayTimes'>,
+  view: Pick<JobsView, 'needsDayTimes'>,
   times: ScheduleTimes,
   record: ScheduleRecord,
-  dates: readonly string[] = [],
+  dates: readonly string[],
 ): Pick<DueSchedule, 'dayTimes'> {
-  if (view.featureLevel < DAY_TIMES_LEVEL) return {};
   const needed = [...new Set(dates)].filter((date) => view.needsDayTimes(record.scheduleId, date));
   if (needed.length === 0) return {};
   const days = needed.map((date) => {

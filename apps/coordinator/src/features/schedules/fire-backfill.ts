@@ -1,7 +1,7 @@
 // Fires all runs of a backfill, or none of them (ADR 0055).
 import { isDeepStrictEqual } from 'node:util';
 import { CommandRefusedError, describeError } from '@synod/contracts';
-import { OUTDATED_RUNS_LEVEL, WHOLE_BACKFILLS_LEVEL } from '@synod/jobs';
+import { WHOLE_BACKFILLS_LEVEL } from '@synod/jobs';
 import type {
   BackfillSchedule,
   BackfillSize,
@@ -107,7 +107,7 @@ async function proposeDespitePause(
 /** Returns the fields of a command that keep the state machine from skipping its runs. */
 function admission({ featureLevel }: JobsView, isFirst: boolean, sizes: readonly BackfillSize[]) {
   if (featureLevel >= WHOLE_BACKFILLS_LEVEL) return isFirst ? { admits: sizes } : { isAdmitted: true as const };
-  return featureLevel >= OUTDATED_RUNS_LEVEL ? { isRepair: true as const } : {};
+  return { isRepair: true as const };
 }
 
 function obstacleOf(refusal: CommandRefusal, scheduleId = 'A schedule'): string {

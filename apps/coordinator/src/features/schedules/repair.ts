@@ -1,6 +1,6 @@
 // A repair is a backfill of a schedule together with all that it makes outdated (ADR 0092).
 import type { Period } from '@synod/cron';
-import { CANCELLED_REPAIRS_LEVEL, datesFrom } from '@synod/jobs';
+import { datesFrom } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import type { BackfillTerms } from './backfill-commands.js';
@@ -44,13 +44,9 @@ export async function repair(modules: RepairModules, request: RepairRequest): Pr
   if (plan.size > MAX_PLANNED_RUNS) throw tooLarge();
   const schedules = plan.inOrder(view);
   const warnings = await repairWarnings(modules, plan, schedules);
-  const marks = {
-    isRepair: true as const,
-    ...(view.featureLevel >= CANCELLED_REPAIRS_LEVEL && { repairSlot: plannedAtSlot }),
-  };
   const parts = schedules.map((planned): BackfillPart => ({
     ...planned,
-    terms: { ...termsOf(planned, request), ...marks },
+    terms: { ...termsOf(planned, request), isRepair: true, repairSlot: plannedAtSlot },
   }));
   await fireBackfill(modules, parts, request.terms, request);
   if (request.dryRun) return { schedules, warnings };

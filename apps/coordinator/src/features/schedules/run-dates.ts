@@ -1,21 +1,11 @@
 import { dateAt } from '@synod/cron';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '@synod/jobs';
-import type { DueSchedule, JobsView, ScheduleRecord } from '@synod/jobs';
+import type { ScheduleRecord } from '@synod/jobs';
 import { timingOfRecord, zoneOf } from './schedule-timing.js';
 
 /** Returns the day of each time in the schedule's time zone. The state machine knows no zones, so commands carry them. */
 export function datesOf({ spec }: ScheduleRecord, timesMs: readonly number[]): readonly string[] {
   const timeZone = spec.timeZone ?? zoneOf(timingOfRecord(spec.timing));
   return timesMs.map((timeMs) => dateAt(timeMs, timeZone));
-}
-
-/** Returns the field `dates` of a command that fires these times, or no field if the cluster can't store dates yet. */
-export function datesField(
-  { featureLevel }: Pick<JobsView, 'featureLevel'>,
-  record: ScheduleRecord,
-  nominalMs: readonly number[],
-): Pick<DueSchedule, 'dates'> {
-  return featureLevel < WORKFLOW_CORRECTIONS_LEVEL ? {} : { dates: datesOf(record, nominalMs) };
 }
 
 /** Returns the time zone in which the runs of a schedule get their dates. */

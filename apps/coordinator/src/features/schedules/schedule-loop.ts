@@ -7,14 +7,11 @@ import type { Component } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { dayTimesField } from './day-times.js';
-import { datesField } from './run-dates.js';
+import { datesOf } from './run-dates.js';
 import { hasMovedRuns, ScheduleTimes } from './schedule-times.js';
 
 export interface ScheduleLoopModules {
-  readonly view: Pick<
-    JobsView,
-    'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet' | 'featureLevel' | 'needsDayTimes'
-  >;
+  readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet' | 'needsDayTimes'>;
   /**
    * The clock that decides when schedules are due. It must be the clock that also timestamps log entries. Otherwise the
    * state machine might see a timestamp at which the schedule isn't due yet.
@@ -156,9 +153,9 @@ export class ScheduleLoop implements LeaderTask {
     const { view } = this.modules;
     const record = view.schedule(runs.scheduleId);
     if (record === undefined) return runs;
-    const dates = datesField(view, record, runs.nominalMs);
-    const dayTimes = dayTimesField(view, this.scheduleTimes, record, dates.dates);
-    return Object.assign({}, this.scheduleTimes.markDaysOff(record, runs, nowMs), dates, dayTimes);
+    const dates = datesOf(record, runs.nominalMs);
+    const dayTimes = dayTimesField(view, this.scheduleTimes, record, dates);
+    return Object.assign({}, this.scheduleTimes.markDaysOff(record, runs, nowMs), { dates }, dayTimes);
   }
 
   private failed(error: unknown, scheduleId: string): void {

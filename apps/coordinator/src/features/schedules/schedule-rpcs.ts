@@ -38,7 +38,7 @@ import { BackfillOvertakenError } from './fire-backfill.js';
 import { replyForCaller } from './hidden-schedules.js';
 import { KeyedLock } from './keyed-lock.js';
 import { nextTimes } from './next-times.js';
-import { refuseDroppedFields, withSchedulerSettings } from './older-edits.js';
+import { refuseDroppedFields } from './older-edits.js';
 import { runArchive } from './run-archive.js';
 import type { RunArchiveSources } from './run-archive.js';
 import { ScheduleTimes } from './schedule-times.js';
@@ -104,13 +104,10 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
       },
       handler: unary(async (request, call) => {
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
-        const upsert = await withSchedulerSettings({ view, readPoint }, request, call);
-        await refuseDroppedFields({ view, readPoint }, upsert ?? request, call, upsert && ['ScheduleSpec.maxRuns']);
-        const { command, webhookKey } = await setScheduleCommand({ view, readPoint }, upsert ?? request);
+        await refuseDroppedFields({ view, readPoint }, request, call);
+        const { command, webhookKey } = await setScheduleCommand({ view, readPoint }, request);
         await readPoint();
         const warnings = await strandingWarnings(view, command, call, wallMs());
-        if (upsert)
-          warnings.push("the schedule keeps its overlap policy skipIfPending, which this client doesn't know");
         noteGeneratedKey(call, webhookKey);
         const set = (checked: Command) => change(checked, call);
         const { revision, change: what } = await proposeUnlessWaitsBreak({ view, readPoint }, command, call, set);

@@ -1,10 +1,9 @@
-import { CommandRefusedError, hasMasks, newWebhookKey, setScheduleFromWire, withKeptSecrets } from '@synod/contracts';
-import { formatTiming, hasStepFromValue } from '@synod/cron';
-import { CRON_STEP_FROM_VALUE_LEVEL, SECRET_MASK } from '@synod/jobs';
+import { hasMasks, newWebhookKey, setScheduleFromWire, withKeptSecrets } from '@synod/contracts';
+import { formatTiming } from '@synod/cron';
+import { SECRET_MASK } from '@synod/jobs';
 import type { JobsView, SetSchedule } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
 import { checkTimeZone, timesOfRequest } from './schedule-timing.js';
-import { readableBy } from '../../api/rpc-context.js';
 import { checkStepsInSlices } from '../workflows/index.js';
 
 export interface SetScheduleModules {
@@ -24,29 +23,25 @@ export async function setScheduleCommand(
 ): Promise<{ readonly command: SetSchedule; readonly webhookKey?: string | undefined }> {
   const { spec } = request;
   const lacksKey = spec?.webhook?.key === '' || spec?.webhook?.key === SECRET_MASK;
-  if (!spec?.job || !(lacksKey || hasMasks(spec.job))) return { command: await commandOf(view, request) };
+  if (!spec?.job || !(lacksKey || hasMasks(spec.job))) return { command: await commandOf(request) };
   await readPoint();
   const kept = view.schedule(request.scheduleId);
   const job = kept === undefined ? spec.job : withKeptSecrets(spec.job, kept.spec.job);
   const keptKey = lacksKey ? kept?.spec.webhook?.key : undefined;
   const webhookKey = spec.webhook?.key === '' && keptKey === undefined ? newWebhookKey() : undefined;
   const webhook = spec.webhook && { ...spec.webhook, key: keptKey ?? webhookKey ?? spec.webhook.key };
-  const command = await commandOf(view, { ...request, spec: { ...spec, job, webhook } });
+  const command = await commandOf({ ...request, spec: { ...spec, job, webhook } });
   // The new spec contains secrets copied from the existing schedule. `ifRevision` makes the command fail if that
   // schedule has changed since. Otherwise the command could undo someone's concurrent update of a secret.
   return { command: { ifRevision: kept?.revision ?? 0, ...command }, webhookKey };
 }
 
-async function commandOf(view: JobsView, request: WireSetScheduleRequest): Promise<SetSchedule> {
+async function commandOf(request: WireSetScheduleRequest): Promise<SetSchedule> {
   if (request.spec?.job?.workflow) await checkStepsInSlices(request.spec.job);
   const query = setScheduleFromWire(request);
   if (query.when !== undefined) timesOfRequest(query.when);
   const timing = query.when?.timing;
-  const level = view.featureLevel;
-  // The state machine doesn't parse timings. An older coordinator would store this one, and never fire it as leader.
-  if (level < CRON_STEP_FROM_VALUE_LEVEL && timing?.kind === 'cron' && hasStepFromValue(timing.expression))
-    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: CRON_STEP_FROM_VALUE_LEVEL, level });
   const command = query.command(timing && formatTiming(timing));
   if (command.spec.timeZone !== undefined) checkTimeZone(command.spec.timeZone);
-  return readableBy(view, command);
+  return command;
 }

@@ -1,12 +1,11 @@
 import { checkScheduleValues, CommandRefusedError } from '@synod/contracts';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobsView, ScheduleRecord, TriggerSchedule } from '@synod/jobs';
 import { dayTimesField } from './day-times.js';
 import { datesOf } from './run-dates.js';
 import { ScheduleTimes } from './schedule-times.js';
 
 export interface TriggerModules {
-  readonly view: Pick<JobsView, 'schedule' | 'featureLevel' | 'workdaySet' | 'needsDayTimes'>;
+  readonly view: Pick<JobsView, 'schedule' | 'workdaySet' | 'needsDayTimes'>;
   readonly wallMs: () => number;
   /** Resolves once `view` includes every write that was acknowledged before the call. */
   readonly readPoint: () => Promise<unknown>;
@@ -38,7 +37,6 @@ function checked({ view, wallMs, authorize }: TriggerModules, command: TriggerSc
   if (record === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
   authorize(record);
   checkScheduleValues(record.spec.params, command.params);
-  if (view.featureLevel < WORKFLOW_CORRECTIONS_LEVEL) return command;
   const [today = ''] = datesOf(record, [wallMs()]);
   const dayTimes = dayTimesField(view, new ScheduleTimes(view), record, [command.date ?? today]);
   return { ...command, revision: record.revision, today, ...dayTimes };

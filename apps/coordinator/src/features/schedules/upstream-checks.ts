@@ -1,14 +1,7 @@
 // Checks the waits between schedules before a command is proposed. The state machine checks unknown schedules, cycles
 // and deletions again. It can't read a timing, so only the coordinator knows how often a schedule runs.
 import { CommandRefusedError } from '@synod/contracts';
-import {
-  addsUpstream,
-  brokenUpstream,
-  DAY_TIMES_LEVEL,
-  MAX_TIMES_A_DAY,
-  RUN_WAITS_LEVEL,
-  upstreamsOf,
-} from '@synod/jobs';
+import { addsUpstream, brokenUpstream, MAX_TIMES_A_DAY, upstreamsOf } from '@synod/jobs';
 import type { JobSpec, JobsView, ScheduleSpec, SetSchedule } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -19,7 +12,6 @@ import type { VisibleDependents } from './hidden-schedules.js';
 
 /** The schedules of a cluster, as they are or as a plan would leave them. */
 export interface ScheduleGraph extends VisibleDependents {
-  readonly featureLevel: () => number;
   readonly specOf: (scheduleId: string) => ScheduleSpec | undefined;
   /** False if it is known without a search that this job leaves the schedule outside any cycle. */
   readonly mayCloseCycle: (scheduleId: string, job: JobSpec) => boolean;
@@ -45,12 +37,11 @@ export async function proposeUnlessWaitsBreak<Reply>(
   propose: (checked: SetSchedule) => Promise<Reply>,
 ): Promise<Reply> {
   const { spec } = command;
-  const isAlwaysFit = frequencyOf(spec) === 'daily' && unfitnessOf(spec, view.featureLevel) === undefined;
+  const isAlwaysFit = frequencyOf(spec) === 'daily' && unfitnessOf(spec) === undefined;
   if (isAlwaysFit && upstreamsOf(spec.job).length === 0) return propose(command);
   for (let tries = 1; ; tries += 1) {
     await readPoint();
     checkUpstreams(view, command, call);
-    if (view.featureLevel < RUN_WAITS_LEVEL) return propose(command);
     try {
       return await propose({ ...command, judged: judgedWaits(view, command) });
     } catch (error) {
@@ -63,13 +54,12 @@ export async function proposeUnlessWaitsBreak<Reply>(
 function judgedWaits(view: JobsView, { scheduleId, spec }: SetSchedule): NonNullable<SetSchedule['judged']> {
   const others = upstreamsOf(spec.job).filter((id) => id !== scheduleId);
   const upstreams = others.map((id) => ({ scheduleId: id, revision: view.schedule(id)?.revision ?? 0 }));
-  const isUnfit = unfitnessOf(spec, view.featureLevel) !== undefined;
+  const isUnfit = unfitnessOf(spec) !== undefined;
   const runSeveralTimes = [scheduleId, ...others].filter((id) => {
     const judgedSpec = id === scheduleId ? spec : view.schedule(id)?.spec;
     return judgedSpec !== undefined && frequencyOf(judgedSpec) !== 'daily';
   });
-  const namesAny = view.featureLevel >= DAY_TIMES_LEVEL && runSeveralTimes.length > 0;
-  return { upstreams, isUnfit, ...(namesAny && { runSeveralTimes }) };
+  return { upstreams, isUnfit, ...(runSeveralTimes.length > 0 && { runSeveralTimes }) };
 }
 
 function checkUpstreams(view: JobsView, command: SetSchedule, call: CallContext): void {
@@ -112,50 +102,33 @@ export function problemOfSchedule(graph: ScheduleGraph, { scheduleId, spec }: Se
   if (problem !== undefined) return problem;
   const dependentId = graph.dependentsOf(scheduleId).find((id) => id !== scheduleId);
   if (dependentId === undefined) return undefined;
-  return problemOfWait(
-    graph.mayName(dependentId) ? dependentId : HIDDEN_SCHEDULE,
-    scheduleId,
-    spec,
-    graph.featureLevel(),
-  );
+  return problemOfWait(graph.mayName(dependentId) ? dependentId : HIDDEN_SCHEDULE, scheduleId, spec);
 }
 
 /** Says why no step can wait for a schedule with this definition. Returns undefined if steps can. */
-export function unfitnessOf(spec: ScheduleSpec, featureLevel: number): string | undefined {
-  const frequency = frequencyOf(spec);
-  if (frequency === 'tooOften') {
+export function unfitnessOf(spec: ScheduleSpec): string | undefined {
+  if (frequencyOf(spec) === 'tooOften') {
     return `runs more than ${MAX_TIMES_A_DAY} times a day, too often to keep track of each time: run it less often`;
-  }
-  if (frequency === 'several' && featureLevel < DAY_TIMES_LEVEL) {
-    return (
-      `runs more than once a day, which needs feature level ${DAY_TIMES_LEVEL}, and the cluster is at ${featureLevel}: ` +
-      'upgrade all coordinators, run it at most daily'
-    );
   }
   const required = spec.params?.find((parameter) => parameter.default === undefined);
   return required && `has no default for ${required.name}, and only a run with the defaults counts: add a default`;
 }
 
 function problemOfJob(graph: ScheduleGraph, scheduleId: string, job: JobSpec): Error | undefined {
-  const { featureLevel, specOf } = graph;
+  const { specOf } = graph;
   const mayCloseCycle = graph.mayCloseCycle(scheduleId, job);
   const refusal = brokenUpstream(scheduleId, job, (id) => specOf(id)?.job, { mayCloseCycle });
   if (refusal !== undefined) return new CommandRefusedError(withoutHiddenSchedules(refusal, graph));
   for (const upstreamId of upstreamsOf(job)) {
     const upstream = specOf(upstreamId);
-    const problem = upstream && problemOfWait(scheduleId, upstreamId, upstream, featureLevel());
+    const problem = upstream && problemOfWait(scheduleId, upstreamId, upstream);
     if (problem !== undefined) return problem;
   }
   return undefined;
 }
 
-function problemOfWait(
-  dependentId: string,
-  upstreamId: string,
-  upstream: ScheduleSpec,
-  featureLevel: number,
-): Error | undefined {
-  const unfitness = unfitnessOf(upstream, featureLevel);
+function problemOfWait(dependentId: string, upstreamId: string, upstream: ScheduleSpec): Error | undefined {
+  const unfitness = unfitnessOf(upstream);
   if (unfitness === undefined) return undefined;
   const message = `Schedule ${dependentId} can't wait for ${upstreamId} if that ${unfitness}, or remove the wait.`;
   return apiError('UPSTREAM_UNFIT', message);
@@ -163,7 +136,6 @@ function problemOfWait(
 
 function storedGraph(view: JobsView, call: CallContext): ScheduleGraph {
   return {
-    featureLevel: () => view.featureLevel,
     specOf: (id) => view.schedule(id)?.spec,
     mayCloseCycle: (id, job) => addsUpstream(view.schedule(id)?.spec.job, job),
     dependentsOf: (id) => view.dependentsOf(id),

@@ -1,7 +1,6 @@
 import type { Clock } from '@synod/base';
 import { CommandRefusedError } from '@synod/contracts';
-import { SSO_USERS_LEVEL } from '@synod/jobs';
-import type { Command, SignIn, SsoUsers } from '@synod/jobs';
+import type { Command, SsoUsers } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import type { WireNewSessionInput } from '@synod/wire';
 import { callerOf, setCaller } from '../../api/access/caller.js';
@@ -21,13 +20,11 @@ export async function startSession(
   users: SsoUsers,
   call: CallContext,
 ): Promise<WireNewSessionInput> {
-  const { name, grant } = admission;
-  const signIn = storedSignIn(modules, admission);
+  const { name, grant, signIn } = admission;
   const secret = newSecret();
   const expiresAtMs = modules.clock.wallMs() + grant.ttlMs;
   const token = { ...digestOf(secret), name, role: grant.role, queues: grant.queues, expiresAtMs };
-  const way = modules.view.featureLevel >= SSO_USERS_LEVEL && { for: users };
-  await proposeAs(modules, admission, { type: 'startSession', token, signIn, ...way }, call);
+  await proposeAs(modules, admission, { type: 'startSession', token, signIn, for: users }, call);
   return { token: secret, id: token.tokenId, ttlMs: grant.ttlMs };
 }
 
@@ -38,19 +35,12 @@ export async function renewSession(
   secret: string,
   call: CallContext,
 ): Promise<WireNewSessionInput> {
-  const { grant } = admission;
-  const signIn = storedSignIn(modules, admission);
+  const { grant, signIn } = admission;
   const { tokenId, hash } = digestOf(secret);
   if (modules.view.access.token(tokenId)?.hash !== hash) throw new CommandRefusedError({ code: 'sessionEnded' });
   const expiresAtMs = modules.clock.wallMs() + grant.ttlMs;
   await proposeAs(modules, admission, { type: 'renewSession', tokenId, signIn, expiresAtMs }, call);
   return { token: secret, id: tokenId, ttlMs: grant.ttlMs };
-}
-
-/** Leaves out what the cluster can't store at its feature level. */
-function storedSignIn({ view }: SsoModules, { signIn }: Admission): SignIn {
-  const { provider, issuer, subject, ruleId } = signIn;
-  return view.featureLevel < SSO_USERS_LEVEL ? { provider, issuer, subject, ruleId } : signIn;
 }
 
 /** Proposes a command in the name of the verified user, who needs no access token for it. */

@@ -101,7 +101,7 @@ export function ssoRpcs({ view, reads, propose, clock }: SsoModules) {
       handler: unary(async (request, call) => {
         const command = revokeSessionsFromWire(request);
         const replies = [await proposeFor(command, call)];
-        // The state machine knows no name that only a token records, and below feature level 17 it follows no subject.
+        // The state machine knows no name that only a token records.
         for (const { provider, subject } of usersLeftSignedIn(view.access, command)) {
           replies.push(await proposeFor({ type: 'revokeSessions', user: subject, provider }, call));
         }

@@ -1,5 +1,5 @@
 import { sleep } from '@synod/base';
-import { MAX_ADOPTED_FOLDERS, VALUE_RETENTION_LEVEL, VALUES_LEVEL } from '@synod/jobs';
+import { MAX_ADOPTED_FOLDERS } from '@synod/jobs';
 import { CommandRefusedError } from '@synod/contracts';
 import { apiError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -15,7 +15,6 @@ import { createMarker, hasMarker, listMarkers, newFolderName, objectFolders } fr
 import { AGREEMENT_MS, LACKS_OPTION } from './store-monitor.js';
 import type { StoreMonitor } from './store-monitor.js';
 import type { Survey } from './store-survey.js';
-import { levelTooLow } from './value-errors.js';
 
 export interface AdoptModules extends Pick<Kernel, 'view' | 'reads' | 'identity' | 'clock' | 'timers'> {
   readonly proposeFor: ProposeFor;
@@ -38,7 +37,6 @@ const POLL_MS = 200;
 export async function adoptStore(modules: AdoptModules, call: CallContext): Promise<Adopted> {
   const { view, reads, monitor, access, proposeFor } = modules;
   await reads.pass(leaderWaitMs(call.remainingMs));
-  if (view.featureLevel < VALUES_LEVEL) throw levelTooLow(view.featureLevel);
   if (monitor.own === undefined) {
     throw view.values.store() ? access.unavailable(LACKS_OPTION) : new CommandRefusedError({ code: 'noValueStore' });
   }
@@ -49,10 +47,6 @@ export async function adoptStore(modules: AdoptModules, call: CallContext): Prom
       throw access.unavailable(`${location} is not the store that a majority sees`);
     const folders = await objectFolders(store);
     const adopt = folders.filter((folder) => folder !== view.values.store()?.folder).slice(-MAX_ADOPTED_FOLDERS);
-    // A leader of an earlier version would delete in the adopted folders at once.
-    if (adopt.length > 0 && view.featureLevel < VALUE_RETENTION_LEVEL) {
-      throw levelTooLow(view.featureLevel, VALUE_RETENTION_LEVEL);
-    }
     const { objects, traces } = await confirmAbandoned(modules, store, adopt);
     if (call.cancelled) throw access.unavailable('the caller has stopped waiting for the adoption');
     const settings = {

@@ -1,4 +1,3 @@
-import { VALUE_RETENTION_LEVEL } from '@synod/jobs';
 import type { StoreTraces } from '@synod/jobs';
 import type { StoredObject, ValueStore } from '@synod/value-store';
 import type { Kernel } from '../../kernel/kernel.js';
@@ -36,10 +35,8 @@ export class AdoptedFolders {
     }
   }
 
-  /** Below the feature level, the state can't record a retention, so the folders wait for the upgrade. */
   private get folders(): readonly string[] {
-    const { view } = this.modules;
-    return view.featureLevel < VALUE_RETENTION_LEVEL ? [] : (view.values.store()?.adoptedFolders ?? []);
+    return this.modules.view.values.store()?.adoptedFolders ?? [];
   }
 
   /** Compares the store with the traces in the state, and revises the adoption if another cluster has run since. */

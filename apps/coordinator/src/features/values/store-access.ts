@@ -1,6 +1,5 @@
 import { sleep } from '@synod/base';
 import { CommandRefusedError } from '@synod/contracts';
-import { VALUES_LEVEL } from '@synod/jobs';
 import type { CallContext, RpcError } from '@synod/rpc';
 import { ValueStoreError } from '@synod/value-store';
 import type { ValueStore } from '@synod/value-store';
@@ -9,7 +8,7 @@ import type { Kernel } from '../../kernel/kernel.js';
 import { hasMarker } from './store-layout.js';
 import { AGREEMENT_MS } from './store-monitor.js';
 import type { StoreMonitor } from './store-monitor.js';
-import { levelTooLow, storeUnavailable } from './value-errors.js';
+import { storeUnavailable } from './value-errors.js';
 
 export type AccessModules = Pick<Kernel, 'view' | 'reads' | 'identity' | 'clock' | 'timers'>;
 
@@ -33,7 +32,8 @@ export class StoreAccess {
       if (usableStore !== undefined && view.values.store()?.folder !== undefined) return usableStore;
       if (problem !== undefined) throw this.unavailable(problem);
       if (monitor.own === undefined) throw new CommandRefusedError({ code: 'noValueStore' });
-      if (call.cancelled || clock.monotonicMs() >= giveUpAtMs) throw this.notEstablished();
+      if (call.cancelled || clock.monotonicMs() >= giveUpAtMs)
+        throw this.unavailable('the coordinators have not agreed on a store yet');
       await sleep(timers, POLL_MS);
     }
   }
@@ -67,11 +67,5 @@ export class StoreAccess {
   private requireProbe(): void {
     const { own, probeFailure } = this.monitor;
     if (probeFailure !== undefined) throw this.unavailable(`${own?.location ?? ''} can only be read: ${probeFailure}`);
-  }
-
-  private notEstablished(): Error {
-    const level = this.modules.view.featureLevel;
-    if (level < VALUES_LEVEL) return levelTooLow(level);
-    return this.unavailable('the coordinators have not agreed on a store yet');
   }
 }

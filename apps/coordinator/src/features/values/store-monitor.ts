@@ -1,5 +1,4 @@
 import type { CancelTimer } from '@synod/base';
-import { VALUES_LEVEL } from '@synod/jobs';
 import { ValueStoreError } from '@synod/value-store';
 import type { ValueStore } from '@synod/value-store';
 import { READ_WAIT_MS } from '../../api/rpc-context.js';
@@ -45,8 +44,8 @@ export class StoreMonitor {
   private finding: Finding | undefined;
   private checkBeganAtMs: number | undefined;
   private nextCheckAtMs = 0;
-  /** The marker and the feature level at the last check. A change of either makes the next check due at once. */
-  private checkedState = '';
+  /** The state's marker at the last check. A change makes the next check due at once. */
+  private checkedMarker: string | undefined;
   private unagreedSinceMs: number | undefined;
   private failedWrite: Failure | undefined;
   private failedRead: Failure | undefined;
@@ -155,12 +154,11 @@ export class StoreMonitor {
   }
 
   private tick(): void {
-    const { view, clock, component } = this.modules;
+    const { clock, component } = this.modules;
     this.logChange();
     if (this.own === undefined || this.checkBeganAtMs !== undefined) return;
-    const state = `${view.featureLevel} ${this.stateMarker ?? ''}`;
-    if (state === this.checkedState && clock.monotonicMs() < this.nextCheckAtMs) return;
-    this.checkedState = state;
+    if (this.stateMarker === this.checkedMarker && clock.monotonicMs() < this.nextCheckAtMs) return;
+    this.checkedMarker = this.stateMarker;
     this.checkBeganAtMs = clock.monotonicMs();
     this.nextCheckAtMs = this.checkBeganAtMs + CHECK_INTERVAL_MS;
     this.check(this.own.store)
@@ -190,7 +188,6 @@ export class StoreMonitor {
   /** Returns the cluster's markers in the store. Creates one if there is none, unless that could hide lost values. */
   private async search(store: ValueStore): Promise<readonly string[]> {
     const { view, identity } = this.modules;
-    if (view.featureLevel < VALUES_LEVEL) return [];
     // A replica that lags behind may not know yet that the cluster has a store or values.
     const isCurrent = await this.catchUp();
     if (this.stateMarker === undefined) {

@@ -1,4 +1,3 @@
-import { VALUES_LEVEL } from '@synod/jobs';
 import type { SetValueStore, ValueStoreSettings } from '@synod/jobs';
 import type { Kernel } from '../../kernel/kernel.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
@@ -40,7 +39,7 @@ export class StorePublisher implements LeaderTask {
   private check(): number | Promise<number> {
     const { view, own } = this.modules;
     if (own === undefined && view.values.store() === undefined) return CHECK_INTERVAL_MS;
-    return view.featureLevel < VALUES_LEVEL ? this.pauseMs() : this.publishChanges().then(() => this.pauseMs());
+    return this.publishChanges().then(() => this.pauseMs());
   }
 
   private pauseMs(): number {

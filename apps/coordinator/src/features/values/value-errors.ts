@@ -1,14 +1,8 @@
-import { CommandRefusedError } from '@synod/contracts';
-import { VALUES_LEVEL } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import type { RpcError } from '@synod/rpc';
 
 export function storeUnavailable(coordinatorId: string, cause: string): RpcError {
   return apiError('VALUE_STORE_UNAVAILABLE', `Coordinator ${coordinatorId} can't use the value store: ${cause}.`);
-}
-
-export function levelTooLow(level: number, needed = VALUES_LEVEL): CommandRefusedError {
-  return new CommandRefusedError({ code: 'featureLevelTooLow', needed, level });
 }
 
 export function valueUnknown(owner: string, sha256: string): RpcError {

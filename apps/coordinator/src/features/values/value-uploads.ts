@@ -2,14 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { CommandRefusedError } from '@synod/contracts';
-import {
-  chargedBytesOf,
-  ENCRYPTED_VALUES_LEVEL,
-  SHARED_OBJECTS_LEVEL,
-  VALUE_RETENTION_LEVEL,
-  VALUE_UPLOAD_LIFETIME_MS,
-} from '@synod/jobs';
+import { chargedBytesOf, VALUE_UPLOAD_LIFETIME_MS } from '@synod/jobs';
 import type { Command, ValueRef } from '@synod/jobs';
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -64,9 +57,8 @@ export class ValueUploads {
     const newObject = { store, sizeBytes, reservedBytes: sizeBytes, sheddable: queue === undefined };
     return this.create(newObject, call, async (object, pace) => {
       const hash = createHash('sha256');
-      const received = receivedChunks(upload, hash, pace);
-      const encrypted = view.featureLevel >= ENCRYPTED_VALUES_LEVEL ? encrypt(received) : undefined;
-      await this.write(newObject, object, encrypted?.chunks ?? received);
+      const { chunks, encryptionKey } = encrypt(receivedChunks(upload, hash, pace));
+      await this.write(newObject, object, chunks);
       const sha256 = hash.digest('hex');
       const replaces = (await findLosses(store, view.values, [sha256])).get(sha256);
       const command: Command = {
@@ -75,7 +67,7 @@ export class ValueUploads {
         sha256,
         ...(queue !== undefined && { queue }),
         ...(replaces !== undefined && { replaces }),
-        ...(encrypted !== undefined && { encryptionKey: encrypted.encryptionKey }),
+        encryptionKey,
       };
       await this.commit(store, command, call);
       return { sha256, sizeBytes };
@@ -86,10 +78,6 @@ export class ValueUploads {
   async receiveMany(contents: readonly Uint8Array[], call: CallContext, queue?: string): Promise<ValueRef[]> {
     const { view, access } = this.modules;
     const store = await access.storeForUpload(call);
-    const level = view.featureLevel;
-    if (level < SHARED_OBJECTS_LEVEL) {
-      throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: SHARED_OBJECTS_LEVEL, level });
-    }
     const values = contents.map((content) => ({
       sha256: createHash('sha256').update(content).digest('hex'),
       sizeBytes: content.length,
@@ -122,7 +110,6 @@ export class ValueUploads {
 
   /** Like {@link receiveMany}, for values that arrive one after another in one stream. Returns the name of the whole. */
   async receiveBatch(upload: Upload, sizes: readonly number[], pace: Pace, call: CallContext) {
-    if (this.modules.view.featureLevel < SHARED_OBJECTS_LEVEL) return this.receive(upload, call);
     const hash = createHash('sha256');
     const whole = await buffer(receivedChunks(upload, hash, pace));
     let end = 0;
@@ -162,8 +149,7 @@ export class ValueUploads {
    * then neither overwrite nor delete the other cluster's object.
    */
   private async refuseIfTaken(store: ValueStore, object: string): Promise<void> {
-    const { view, access, propose } = this.modules;
-    if (view.featureLevel < VALUE_RETENTION_LEVEL) return;
+    const { access, propose } = this.modules;
     // A store that fails is reported by the write that follows.
     if (!(await store.has(object).catch(() => false))) return;
     await propose({ type: 'abortValueUpload', object, isTaken: true }, IN_PROGRESS);

@@ -36,7 +36,7 @@ export async function gatherRefusals(
   return { deliveries, dropped, unverified, missingCoordinators };
 }
 
-/** Returns undefined if the coordinator is unreachable, or too old to know the call. */
+/** Returns undefined if the coordinator is unreachable. */
 async function refusalsOfPeer(
   { ask }: GatherModules,
   peerId: string,

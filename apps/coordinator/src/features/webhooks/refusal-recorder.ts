@@ -1,11 +1,11 @@
 import type { CancelTimer, Timers } from '@synod/base';
-import { neededFeatureLevel, NO_REFUSED_DELIVERIES, withRefusedDeliveries } from '@synod/jobs';
+import { NO_REFUSED_DELIVERIES, withRefusedDeliveries } from '@synod/jobs';
 import type { Command, CommandReply, JobsView, RefusedDeliveries, RefusedDelivery } from '@synod/jobs';
 import type { ProposeOptions } from '../../kernel/commands/gateway-options.js';
 import { PerSchedule } from './per-schedule.js';
 
 export interface RecorderModules {
-  readonly view: Pick<JobsView, 'schedule' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'schedule'>;
   readonly propose: (command: Command, options: ProposeOptions) => Promise<CommandReply>;
   readonly timers: Pick<Timers, 'after'>;
 }
@@ -24,7 +24,7 @@ const PROPOSAL_TIMEOUT_MS = 1_000;
 
 /**
  * Writes the verified deliveries that this coordinator has refused to the log, in batches. They wait in memory while
- * the cluster has no leader, or is below the feature level that records them.
+ * the cluster has no leader.
  */
 export class RefusalRecorder {
   private readonly batches: PerSchedule<Batches>;
@@ -82,12 +82,11 @@ export class RefusalRecorder {
   }
 
   private async record(scheduleId: string): Promise<void> {
-    const { view, propose } = this.modules;
+    const { propose } = this.modules;
     const batches = this.batches.get(scheduleId);
     const batch = batches?.sending ?? batches?.waiting;
     if (batches === undefined || batch === undefined) return;
     const command: Command = { type: 'recordRefusedDeliveries', scheduleId, batch };
-    if (view.featureLevel < neededFeatureLevel(command)) return;
     if (batch === batches.waiting) batches.waiting = undefined;
     batches.sending = batch;
     const reply = await propose(command, { sheddable: true, timeoutMs: PROPOSAL_TIMEOUT_MS });

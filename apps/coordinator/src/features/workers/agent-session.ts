@@ -9,18 +9,7 @@ import {
   stoppedHandlersFromHello,
   workerDescriptionFromHello,
 } from '@synod/contracts';
-import {
-  answersRecalls,
-  DRAINING_HELLO_LEVEL,
-  DURABLE_STEPS_LEVEL,
-  FULL_CLEAN_UPS_LEVEL,
-  JOURNALS_V2_LEVEL,
-  JOURNALS_V3_LEVEL,
-  RACED_WAITS_LEVEL,
-  STOPPED_HANDLERS_LEVEL,
-  supportsFeature,
-  UNDELIVERED_ATTEMPTS_LEVEL,
-} from '@synod/jobs';
+import { answersRecalls, RACED_WAITS_LEVEL, supportsFeature } from '@synod/jobs';
 import type {
   ActiveAttempt,
   AttemptRef,
@@ -339,8 +328,7 @@ export class AgentSession {
     }
     const worker = workerDescriptionFromHello(hello);
     const held = heldFromHello(hello);
-    const stoppedHandlers =
-      this.modules.view.featureLevel >= STOPPED_HANDLERS_LEVEL ? stoppedHandlersFromHello(hello) : [];
+    const stoppedHandlers = stoppedHandlersFromHello(hello);
     this.description = worker;
     this.stoppedHandlers = stoppedHandlers;
     const { watchedQueue } = hello;
@@ -357,7 +345,7 @@ export class AgentSession {
     }
     if (this.knowsLaterToken(hello)) await this.refuseOldCopies(hello, worker);
     const waitMs = Math.min(Math.max(hello.welcomeTimeoutMs, WELCOME_TIMEOUT_MIN_MS), WELCOME_TIMEOUT_MAX_MS);
-    const draining = this.modules.view.featureLevel >= DRAINING_HELLO_LEVEL ? hello.draining : null;
+    const { draining } = hello;
     const reply = await this.modules.propose(
       {
         type: 'openAgentSession',
@@ -537,16 +525,14 @@ export class AgentSession {
    */
   private journalSupport(): SessionJournals | undefined {
     const { view, clusterId, firstClusterId = clusterId } = this.modules;
-    const { featureLevel } = view;
     const labels = this.description?.labels ?? {};
-    if (featureLevel < DURABLE_STEPS_LEVEL || !supportsFeature(labels, 'journals')) return undefined;
-    const hasV2 = featureLevel >= JOURNALS_V2_LEVEL && supportsFeature(labels, 'journalsV2');
-    const hasV3 = featureLevel >= JOURNALS_V3_LEVEL && supportsFeature(labels, 'journalsV3');
+    if (!supportsFeature(labels, 'journals')) return undefined;
+    const hasV2 = supportsFeature(labels, 'journalsV2');
+    const hasV3 = supportsFeature(labels, 'journalsV3');
     // Version 4 asks nothing new of a worker, so it has no feature of its own.
-    const hasV4 = hasV3 && featureLevel >= RACED_WAITS_LEVEL;
+    const hasV4 = hasV3 && view.featureLevel >= RACED_WAITS_LEVEL;
     const version = hasV4 ? 4 : hasV3 ? 3 : hasV2 ? 2 : 1;
-    const cleansUpAfterTimeout = featureLevel >= FULL_CLEAN_UPS_LEVEL;
-    return { scopePrefix: firstClusterId, version, cleansUpAfterTimeout, nowMs: view.timeMs };
+    return { scopePrefix: firstClusterId, version, nowMs: view.timeMs };
   }
 
   /**
@@ -568,7 +554,6 @@ export class AgentSession {
     if (!lacksKey) component.fail(error, `could not send the job ${jobId} to its worker`);
     const attempt = view.activeAttempt(jobId);
     if (attempt === undefined || this.description === undefined) return;
-    if (view.featureLevel < UNDELIVERED_ATTEMPTS_LEVEL) return;
     const { workerId, incarnation } = this.description;
     const reports = [undeliveredReport(attempt, coordinatorId, error)];
     propose({ type: 'reportAttempts', workerId, incarnation, reports }, REPORT_TIMEOUT_MS).then(

@@ -11,7 +11,7 @@ const MIN_CHECK_TIMEOUT_MS = 10_000;
 export function withCheckTimeout(spec: JobSpec): JobSpec {
   const { poll, task, startToCloseTimeoutMs } = spec;
   if (poll === undefined || task.kind !== 'exec' || startToCloseTimeoutMs > 0) return spec;
-  // Older agents refuse a timeout that exceeds one timer.
+  // An agent without the feature `longTimeouts` refuses a timeout that exceeds one timer.
   const timeoutMs = Math.min(Math.max(poll.timeoutMs, MIN_CHECK_TIMEOUT_MS), LONGEST_TIMER_MS);
   return { ...spec, startToCloseTimeoutMs: timeoutMs };
 }

@@ -1,7 +1,6 @@
 import { splitBySize } from '@synod/base';
 import { assignmentToWire } from '@synod/contracts';
 import type { AssignedAttempt, JournalSupport } from '@synod/contracts';
-import { RETRY_ADVICE_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptReport, JobId, JobSpec, JobsView } from '@synod/jobs';
 import { messageBytes, REPLY_ITEM_MAX_BYTES, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAssignmentInput, WireSessionResponseInput } from '@synod/wire';
@@ -53,18 +52,17 @@ export interface SessionValues {
  * Packs assignments into messages, keeping their order. Each message is built only when it is asked for. An assignment
  * that can't be converted is passed to `leftOut`, so that it doesn't hold up the others.
  *
- * `journals` is given if both the cluster and the worker support journals, and `values` if the worker has that feature.
+ * `journals` and `values` are given if the worker has those features.
  */
 export function* assignmentMessages(
   attempts: Iterable<ActiveAttempt>,
-  view: Pick<JobsView, 'partInput' | 'journalScope' | 'mayHaveUnrecordedStep' | 'featureLevel'>,
+  view: Pick<JobsView, 'partInput' | 'journalScope' | 'mayHaveUnrecordedStep'>,
   leftOut: (jobId: JobId, error: unknown) => void,
   withSecretValues: WithSecretValues = (spec) => spec,
   journals?: SessionJournals,
   values?: SessionValues,
   annotate?: Annotate,
 ): Generator<WireSessionResponseInput, void, undefined> {
-  const acceptsRetryAdvice = view.featureLevel >= RETRY_ADVICE_LEVEL;
   const offerValues = values?.hasStore ? valuesOffer(values) : undefined;
   let assignments: WireAssignmentInput[] = [];
   let bytes = 0;
@@ -85,12 +83,12 @@ export function* assignmentMessages(
         attempt = { ...attempt, journal: journalForOlderWorker(attempt.journal, values !== undefined) };
       }
       if (journals !== undefined && spec.task.kind === 'handler') {
-        const { scopePrefix, version, nowMs, cleansUpAfterTimeout } = journals;
+        const { scopePrefix, version, nowMs } = journals;
         const scope = `${scopePrefix}/${view.journalScope(active)}`;
         const mayHaveUnrecordedStep = version >= 3 && view.mayHaveUnrecordedStep(active);
-        support = { scope, version, nowMs, cleansUpAfterTimeout, mayHaveUnrecordedStep };
+        support = { scope, version, nowMs, mayHaveUnrecordedStep };
       }
-      wire = assignmentToWire(attempt, before, acceptsRetryAdvice, support);
+      wire = assignmentToWire(attempt, before, support);
       offerValues?.(wire, active);
       annotate?.(wire, active);
       bytes += sizeOf(wire);
@@ -104,7 +102,7 @@ export function* assignmentMessages(
     if (assignments.length > 0 && bytes > maxBytes) {
       yield { assignments: { assignments } };
       assignments = [];
-      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice, support);
+      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, support);
       offerValues?.(wire, active);
       annotate?.(wire, active);
       bytes = sizeOf(wire);

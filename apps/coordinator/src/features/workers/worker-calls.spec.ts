@@ -1,9 +1,10 @@
+import { Metadata } from '@grpc/grpc-js';
 import type { Command } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { setCaller } from '../../api/access/caller.js';
 import type { Caller } from '../../api/access/caller.js';
 import type { AgentSessionModules } from './agent-session.js';
-import { sessionModulesFor } from './worker-calls.js';
+import { checkHello, sessionModulesFor } from './worker-calls.js';
 
 const REPORTS: Command = { type: 'reportAttempts', workerId: 'w1', incarnation: 1, reports: [] };
 
@@ -16,4 +17,23 @@ describe('the session of a worker with an access token', () => {
     await sessionModulesFor(call, shared as AgentSessionModules, proposeFor).propose(REPORTS, 1_000);
     expect(proposeFor).toHaveBeenCalledWith(REPORTS, { sheddable: false, timeoutMs: 1_000, mayWait }, call);
   });
+});
+
+describe('the Hello of a worker', () => {
+  const helloFrom = (userAgent: string) => () => {
+    const metadata = new Metadata();
+    metadata.set('user-agent', userAgent);
+    checkHello('w1', { metadata } as CallContext, { clusterId: 'k1' } as AgentSessionModules);
+  };
+
+  it.each(['0.4.0', '0.6.1'])('a worker or an agent of version %s is told to upgrade', (version) => {
+    expect(helloFrom(`synod-js/${version} grpc-node-js/1.14.0`)).toThrow('upgrade it to 0.8 or later');
+  });
+
+  it.each(['synod-js/0.8.0 grpc-node-js/1.14.0', 'synod-js/0.40.0', 'grpc-node-js/1.14.0', 'my-worker/0.5.0'])(
+    'a worker with the user agent %s may open a session',
+    (userAgent) => {
+      expect(helloFrom(userAgent)).not.toThrow();
+    },
+  );
 });

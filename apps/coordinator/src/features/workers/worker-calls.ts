@@ -18,6 +18,12 @@ import { podNamePrefix } from './pod-names.js';
 const MAX_AHEAD_MS = 300_000;
 
 /**
+ * The user agents of the releases whose agents, launchers and TypeScript workers misread today's assignments, or don't
+ * report a pod's disruption. The `version` in Hello can't tell, because a user's own worker has its own numbering.
+ */
+const UNSUPPORTED_USER_AGENT = /^synod-js\/0\.[4-6]\./;
+
+/**
  * Returns the dependencies for a worker's session, bound to the caller that opened it. If the caller authenticated with
  * an access token, every command that the session proposes is checked against that token's permissions.
  */
@@ -76,10 +82,13 @@ function boundTo(token: TokenRecord, command: Command): Command {
 
 /**
  * Checks the first message (Hello) of a worker's session. Throws if its worker id doesn't match the caller's
- * certificate or credential.
+ * certificate or credential, or if the worker is too old.
  */
 export function checkHello(workerId: string, call: CallContext, cluster: AgentSessionModules): void {
   checkWorkerName(workerId, call);
+  if (call.metadata.get('user-agent').some((agent) => UNSUPPORTED_USER_AGENT.test(agent.toString()))) {
+    throw apiError('CLIENT_TOO_OLD', `Worker ${workerId} is too old for this cluster: upgrade it to 0.8 or later.`);
+  }
   const prefix = podNamePrefix(cluster.firstClusterId ?? cluster.clusterId);
   if (callerOf(call)?.pod !== undefined || !workerId.startsWith(prefix)) return;
   throw apiError('OTHER_NAME', `Worker ids that begin with ${prefix} are for pods: choose another.`);

@@ -1,7 +1,6 @@
 // The run of a schedule can be corrected even if it has no steps. Its day needs a success, and a new job would be no
 // run of that schedule.
-import { CommandRefusedError } from '@synod/contracts';
-import { changeOfShape, ChildStates, keepsHandlerInput, RETRY_REPAIRS_LEVEL } from '@synod/jobs';
+import { changeOfShape, ChildStates, keepsHandlerInput } from '@synod/jobs';
 import type { JobRecord, RetryJob } from '@synod/jobs';
 import { changedParameters } from './changed-parameters.js';
 import { invalid } from './corrected-retry.js';
@@ -20,14 +19,11 @@ const SHAPE_CHANGES = {
 export function retryOfCorrectedRun(
   run: JobRecord,
   command: RetryJob,
-  { keepResults, featureLevel }: { readonly keepResults: boolean; readonly featureLevel: number },
+  { keepResults }: { readonly keepResults: boolean },
 ): RetryJob {
   const { spec, firing } = run;
   const { corrected } = command;
   if (corrected === undefined || firing === undefined || spec.task.kind === 'workflow') return command;
-  if (featureLevel < RETRY_REPAIRS_LEVEL) {
-    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: RETRY_REPAIRS_LEVEL, level: featureLevel });
-  }
   const change = changeOfShape(spec, corrected);
   if (change !== undefined) {
     const advice = `apply the new definition, and start another run with synod schedule backfill ${firing.scheduleId}`;

@@ -1,6 +1,6 @@
 // Checks a request to mark steps as succeeded, so that a refusal can say what to do. The state machine checks the marks
 // again, and fails a step whose `when`, `forEach` or input files need a marked step.
-import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
+import { RequestRefusedError } from '@synod/contracts';
 import {
   earlierSteps,
   isMarkedSucceeded,
@@ -12,7 +12,6 @@ import {
   resetChildren,
   resultFilesNamedBy,
   resultIndexOf,
-  RETRY_REPAIRS_LEVEL,
   stepsOf,
   toleratesFailureOf,
 } from '@synod/jobs';
@@ -34,17 +33,9 @@ const MAX_MARKED_STEPS = 100;
  * Returns the command that also marks the named steps. Steps that are marked already are left out. If all are, the
  * request is a repetition, and is refused so that nothing runs twice.
  */
-export function withMarks(
-  job: JobRecord | undefined,
-  command: RetryJob,
-  names: readonly string[],
-  featureLevel: number,
-): RetryJob {
+export function withMarks(job: JobRecord | undefined, command: RetryJob, names: readonly string[]): RetryJob {
   if (names.length === 0) return command;
   if (names.length > MAX_MARKED_STEPS) throw invalid('mark_succeeded', `must name at most ${MAX_MARKED_STEPS} steps`);
-  if (featureLevel < RETRY_REPAIRS_LEVEL) {
-    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: RETRY_REPAIRS_LEVEL, level: featureLevel });
-  }
   const { jobId } = command;
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
   // The retry of a finished child job has become one of its parent, so this child is unfinished.

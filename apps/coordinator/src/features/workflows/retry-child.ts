@@ -1,5 +1,4 @@
-import { WORKFLOW_CORRECTIONS_LEVEL } from '@synod/jobs';
-import type { ChildPlace, JobRecord, JobsView, RetryJob } from '@synod/jobs';
+import type { ChildPlace, JobRecord, RetryJob } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import { findChild, leadingJobId, ownId } from './change-children.js';
@@ -9,13 +8,11 @@ import { keptProgress } from './retry-scope.js';
 
 /**
  * Converts a command to retry a finished child job (a workflow step, an item of a step, or an array task) into the
- * matching command for its outermost job. `failedItemsOnly` is kept only where it has an effect, so that a cluster
- * below feature level 10 doesn't refuse the retry.
+ * matching command for its outermost job. `failedItemsOnly` is kept only where it has an effect.
  */
 export async function retryOfChild(
   modules: ChildChangeModules,
   { failedItemsOnly, ...command }: RetryJob,
-  view: Pick<JobsView, 'featureLevel'>,
 ): Promise<RetryJob> {
   const job = await findChild(modules, command);
   if (job?.part === undefined) return command;
@@ -42,7 +39,7 @@ export async function retryOfChild(
     part: part as number,
     ...(item !== undefined && { item }),
     ...(within.length > 0 && { within }),
-    ...(failedItemsOnly && canResume && view.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL && { failedItemsOnly }),
+    ...(failedItemsOnly && canResume && { failedItemsOnly }),
   };
 }
 

@@ -5,7 +5,6 @@ import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
 import {
   ChildrenEntry,
   ChildStates,
-  CLEAN_RETRIES_LEVEL,
   countAllowedFailures,
   graphOf,
   hasHandlers,
@@ -102,10 +101,9 @@ export async function planRetry(
   const candidates = [...extents.keys()].filter((index) => extents[index] !== 'afresh' && !marked.has(index));
   const judge = new OutdatedSteps(spec, corrected, job.parts, options.featureLevel);
   const outdated = await runInSlices(judge.among(candidates, ofAsked.after?.parts, options.keepResults));
-  const canAddSteps = options.featureLevel >= CLEAN_RETRIES_LEVEL;
   for (const [index, { kind }] of outdated) {
     // Such a step is decided again anyway. It only has to forget the attempts of items that it no longer has.
-    if (extents[index] === 'whole' && (kind !== 'items' || !canAddSteps)) outdated.delete(index);
+    if (extents[index] === 'whole' && kind !== 'items') outdated.delete(index);
   }
   const command = withOutdatedSteps(asked, outdated, options.featureLevel);
   if (outerIndex !== undefined && outdated.size > 0) {
@@ -115,14 +113,7 @@ export async function planRetry(
   }
   if (outdated.size > 0) await checkMarks(job, command);
   const repeated = repeatedSteps(parts, ofAsked, outcomeOf(job, parts, command), outdated);
-  if (repeated.length > 0) {
-    const problem = `would repeat work that has succeeded (${listed(namesOf(parts, repeated))})`;
-    throw needsFrom(parts, outdated, repeated, problem);
-  }
-  if (outdated.size > 0 && !canAddSteps) {
-    const problem = `outdates steps that only a cluster at feature level ${CLEAN_RETRIES_LEVEL} decides again unasked`;
-    throw needsFrom(parts, outdated, [...outdated.keys()], problem);
-  }
+  if (repeated.length > 0) throw needsFrom(parts, outdated, repeated);
   return { command, plan: planOf(job, parts, command, outdated, changedParameters(spec, corrected)) };
 }
 
@@ -216,15 +207,10 @@ function repeatedSteps(
   });
 }
 
-/** Returns the refusal that names the first outdated steps from which the steps `affected` are reached. */
-function needsFrom(
-  parts: ChildrenEntry,
-  outdated: ReadonlyMap<number, Outdated>,
-  affected: readonly number[],
-  problem: string,
-): Error {
+/** Returns the refusal that names the first outdated steps from which the steps `repeated` are reached. */
+function needsFrom(parts: ChildrenEntry, outdated: ReadonlyMap<number, Outdated>, repeated: readonly number[]): Error {
   const { before, behind } = graphOf(parts.steps);
-  const upstream = reachable(before, affected);
+  const upstream = reachable(before, repeated);
   const downstream = reachable(
     behind,
     [...outdated.keys()].flatMap((index) => behind[index] ?? []),
@@ -232,6 +218,7 @@ function needsFrom(
   const starts = [...outdated.keys()].filter((index) => upstream.has(index) && !downstream.has(index));
   const reasons = reasonsOf(parts, outdated).map(({ step, reason }) => `step ${step} ${reason}`);
   const flags = namesOf(parts, starts.slice(0, MAX_NAMED)).map((name) => `--from ${name}`);
+  const problem = `would repeat work that has succeeded (${listed(namesOf(parts, repeated))})`;
   const canKeep = starts.some((index) => outdated.get(index)?.kind === 'values');
   const alternative = canKeep ? ', or --keep-results to keep what ran with the earlier values' : '';
   return invalid(

@@ -1,30 +1,11 @@
-import { CommandRefusedError, describeError } from '@synod/contracts';
-import { WRITE_IDENTITIES_LEVEL } from '@synod/jobs';
-import type { JobsView, SubmissionKey, WriteTry } from '@synod/jobs';
+import { describeError } from '@synod/contracts';
+import type { SubmissionKey, WriteTry } from '@synod/jobs';
 import { apiError, RpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
-export interface FenceModules extends Pick<RpcContext, 'reads' | 'propose'> {
-  readonly view: Pick<JobsView, 'featureLevel' | 'appliedSlot'>;
-}
-
-/** Returns the stamp for new writes, or 0 if this replica is below the feature level that remembers writes. */
-export function stampOf({ featureLevel, appliedSlot }: FenceModules['view']): number {
-  return featureLevel < WRITE_IDENTITIES_LEVEL ? 0 : appliedSlot;
-}
-
-/** Like {@link stampOf}, but returns 0 only if the whole cluster is below that level. */
-export async function confirmedStamp({ view, reads }: FenceModules, remainingMs: number): Promise<number> {
-  if (stampOf(view) === 0) await reads.pass(leaderWaitMs(remainingMs));
-  return stampOf(view);
-}
-
-/** Throws if the cluster gives no stamps. Its log must then hold no identity, because older members can't decode one. */
-export async function requireStamps(modules: FenceModules, remainingMs: number): Promise<void> {
-  if ((await confirmedStamp(modules, remainingMs)) === 0) throw new CommandRefusedError({ code: 'writeExpired' });
-}
+export type FenceModules = Pick<RpcContext, 'propose'>;
 
 /** Makes sure that no earlier try of the write takes effect from now on. Resolves with whether one has done so already. */
 export async function fenceEarlierTries(

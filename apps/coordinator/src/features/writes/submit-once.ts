@@ -4,7 +4,7 @@ import { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, mayBeRetry, submission
 import type { SubmitJobs, WriteTry } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { callerOf } from '../../api/access/caller.js';
-import { failAfterEffect, fenceEarlierTries, isDefinite, requireStamps, stampOf } from './fence.js';
+import { failAfterEffect, fenceEarlierTries, isDefinite } from './fence.js';
 import type { FenceModules } from './fence.js';
 import { setWriteCall } from './write-call.js';
 import { identityIn, invalidWriteId } from './write-identity.js';
@@ -42,11 +42,8 @@ export function submitOnce<Answer>(
   { call, remainingMs }: { readonly call: CallContext; readonly remainingMs: () => number },
   submit: (isAccepted: boolean) => Promise<Answer>,
 ): Promise<Answer> {
-  if (write === undefined) return submit(false);
-  const outcome =
-    stampOf(modules.view) === 0 ? requireStamps(modules, remainingMs()).then(() => submit(false)) : submit(false);
-  if (!mayBeRetry(write)) return outcome;
-  return outcome.catch(async (error: unknown) => {
+  if (write === undefined || !mayBeRetry(write)) return submit(false);
+  return submit(false).catch(async (error: unknown) => {
     if (!isDefinite(error)) throw error;
     const key = submissionKeyOf(submission);
     if (await fenceEarlierTries(modules, call, write, { key, remainingMs: remainingMs() })) {

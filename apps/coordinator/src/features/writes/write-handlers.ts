@@ -7,7 +7,7 @@ import { callerOf } from '../../api/access/caller.js';
 import type { Values } from '../../api/large-messages/message-parts.js';
 import type { RpcName, Rpcs } from '../../api/rpc.js';
 import { runInSlices } from '../../kernel/slices.js';
-import { failAfterEffect, fenceEarlierTries, isDefinite, requireStamps } from './fence.js';
+import { failAfterEffect, fenceEarlierTries, isDefinite } from './fence.js';
 import type { FenceModules } from './fence.js';
 import { firstAnswer } from './first-answer.js';
 import { keyedHash } from './keyed-hash.js';
@@ -17,7 +17,7 @@ import { identityIn, invalidWriteId } from './write-identity.js';
 import { kindOfRequest, WRITE_KINDS } from './write-kinds.js';
 
 export interface WriteModules extends FenceModules {
-  readonly view: FenceModules['view'] & Pick<JobsView, 'writeEffect'>;
+  readonly view: Pick<JobsView, 'featureLevel' | 'writeEffect'>;
   readonly nextExecutionId: () => string;
 }
 
@@ -46,7 +46,6 @@ function writeHandler(modules: WriteModules, rpc: RpcName, handle: UnaryHandler<
     }
     const { id, stamp, tryNumber } = identity;
     if (id === undefined) throw invalidWriteId();
-    await requireStamps(modules, call.remainingMs);
     const idHash = await runInSlices(keyedHash(id, rpc));
     const kind = kindOfRequest(rpc, request);
     const isResumable = kind === 'bulk' && tryNumber !== undefined && modules.view.featureLevel >= RESUMED_BULK_LEVEL;

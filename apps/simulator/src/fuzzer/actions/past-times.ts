@@ -1,4 +1,4 @@
-import { datesField, dayTimesField, ScheduleTimes } from '@synod/coordinator';
+import { datesOf, dayTimesField, ScheduleTimes } from '@synod/coordinator';
 import { WHOLE_BACKFILLS_LEVEL } from '@synod/jobs';
 import type { BackfillSchedule } from '@synod/jobs';
 import type { Cluster } from '../cluster/cluster.js';
@@ -68,15 +68,15 @@ async function backfill(
   const { machine } = cluster;
   const schedule = machine.schedule(SCHEDULE);
   if (schedule === undefined || machine.featureLevel < WHOLE_BACKFILLS_LEVEL) return false;
-  const dates = datesField(machine, schedule, nominalMs);
+  const dates = datesOf(schedule, nominalMs);
   const reply = await cluster.propose({
     type: 'backfillSchedule',
     scheduleId: SCHEDULE,
     revision: schedule.revision,
     overlap: 'bufferAll',
     nominalMs,
-    ...dates,
-    ...dayTimesField(machine, new ScheduleTimes(machine), schedule, dates.dates),
+    dates,
+    ...dayTimesField(machine, new ScheduleTimes(machine), schedule, dates),
     ...admission,
   });
   return reply.type === 'scheduleBackfilled';

@@ -1,4 +1,4 @@
-import { datesField, datesOf, dayTimesField, ScheduleTimes } from '@synod/coordinator';
+import { datesOf, dayTimesField, ScheduleTimes } from '@synod/coordinator';
 import { ON_REQUEST_TIMING } from '@synod/jobs';
 import type { DueSchedule, JobsView, ScheduleRecord } from '@synod/jobs';
 import { DueSchedules } from '@synod/scheduling';
@@ -103,7 +103,7 @@ function dueSchedules(view: JobsView, nowMs: number, limit: number): DueSchedule
   due.settle(view, scheduleIds.length);
   return due.take(view, nowMs, limit).map((runs) => {
     const record = view.schedule(runs.scheduleId) as ScheduleRecord;
-    const dates = datesField(view, record, runs.nominalMs);
-    return { ...times.markDaysOff(record, runs, nowMs), ...dates, ...dayTimesField(view, times, record, dates.dates) };
+    const dates = datesOf(record, runs.nominalMs);
+    return { ...times.markDaysOff(record, runs, nowMs), dates, ...dayTimesField(view, times, record, dates) };
   });
 }

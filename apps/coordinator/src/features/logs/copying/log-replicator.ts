@@ -50,7 +50,7 @@ interface Watch {
 }
 
 const TICK_MS = 1_000;
-/** How long to leave a member alone that has refused a watch, for example because it runs an earlier version. */
+/** How long to leave a member alone that has refused a watch. */
 const REFUSAL_PAUSE_MS = 5_000;
 /** The least time between two requests for the others' whole lists. */
 const RELIST_INTERVAL_MS = 30_000;

@@ -44,10 +44,6 @@ export class ChangedView implements OutlookView {
     }
   }
 
-  get featureLevel(): number {
-    return this.view.featureLevel;
-  }
-
   /** Maps each existing schedule whose times the commands may change to the definition whose change does that. */
   *affectedSchedules(): SlicedWork<ReadonlyMap<string, DefinitionId>> {
     const affected = new Map<string, DefinitionId>();

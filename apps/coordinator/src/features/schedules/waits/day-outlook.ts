@@ -1,7 +1,7 @@
 // Decides whether an awaited day will still get its runs if nobody acts. `explain` checks the present schedule, and the
 // warnings about an edit compare the schedule before and after that edit.
 import { readPeriod } from '@synod/cron';
-import { DAY_TIMES_LEVEL, ON_REQUEST_TIMING, ON_TIME_MS } from '@synod/jobs';
+import { ON_REQUEST_TIMING, ON_TIME_MS } from '@synod/jobs';
 import type { JobId, JobsView, OpenTime, ScheduleDay, ScheduleRecord, ScheduleSpec } from '@synod/jobs';
 import { timesOnDate } from '../day-times.js';
 import { zoneOfDates } from '../run-dates.js';
@@ -49,10 +49,7 @@ export interface DayOutlook {
   readonly needed: readonly NeededRun[];
 }
 
-export type OutlookView = Pick<
-  JobsView,
-  'schedule' | 'workdaySet' | 'scheduleDay' | 'needsDayTimes' | 'featureLevel' | 'job' | 'queue'
->;
+export type OutlookView = Pick<JobsView, 'schedule' | 'workdaySet' | 'scheduleDay' | 'needsDayTimes' | 'job' | 'queue'>;
 
 /** Judges days by the schedules and working days of `view`, which may be those that a change would leave. */
 export class DayOutlooks {
@@ -69,7 +66,7 @@ export class DayOutlooks {
     const { view } = this;
     const schedule = view.schedule(scheduleId);
     const day = view.scheduleDay(scheduleId, date);
-    const hasHadRun = view.featureLevel >= DAY_TIMES_LEVEL && !view.needsDayTimes(scheduleId, date);
+    const hasHadRun = !view.needsDayTimes(scheduleId, date);
     const needed =
       schedule === undefined
         ? [{ obstacle: 'deleted' as const }]
