@@ -18,12 +18,7 @@ import { Bench, failure, PLAIN } from './rpc.spec-support.js';
 jest.useFakeTimers(STEPPED_TIME);
 // Add two pretended fields to real ones, so that a streaming call and a worker's call have new fields too.
 jest.mock('../../wire/src/generated/added_fields.js', () => ({
-  ADDED_FIELDS: new Set([
-    'ExecTask.script',
-    'GetJobLogsRequest.follow',
-    'GetWorkdaysRequest.name',
-    'ReportGuardEndedRequest.workerId',
-  ]),
+  ADDED_FIELDS: new Set(['ExecTask.script', 'GetJobLogsRequest.follow', 'ReportGuardEndedRequest.workerId']),
 }));
 
 const SCRIPT = { exec: { script: 'true' } };
@@ -32,11 +27,10 @@ const TOO_OLD = { status: 'FAILED_PRECONDITION', reason: 'FEATURE_LEVEL_TOO_LOW'
 const bench = new Bench();
 afterEach(() => bench.close());
 
-describe('a server without strict paths, like the first 0.2 release', () => {
+describe('a server without strict paths', () => {
   let server: Server;
   let address: string;
   let received: unknown[];
-  let getJobStatus: status;
 
   beforeEach(async () => {
     received = [];
@@ -48,10 +42,8 @@ describe('a server without strict paths, like the first 0.2 release', () => {
       received.push(call.request);
       call.end();
     };
-    const getJob = (_call: unknown, respond: sendUnaryData<object>) => respond({ code: getJobStatus });
-    getJobStatus = status.INVALID_ARGUMENT;
     server = new Server();
-    server.addService(services.JobService.service, { submitJob: accept, getJob, getJobLogs });
+    server.addService(services.JobService.service, { submitJob: accept, getJobLogs });
     server.addService(services.AgentService.service, { reportGuardEnded: accept });
     const port = await new Promise<number>((resolve) => {
       server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_error, bound) => resolve(bound));
@@ -65,34 +57,16 @@ describe('a server without strict paths, like the first 0.2 release', () => {
     ['the job', SCRIPT],
     ['a step', { workflow: { steps: [{ name: 'a', job: SCRIPT }] } }],
     ['the job that follows a failure', { exec: { command: 'false' }, onFailure: SCRIPT }],
-  ])('never receives a request with a new field in %s, and the caller learns which field', async (_where, spec) => {
+  ])('never receives a request with a new field in %s', async (_where, spec) => {
     const error = await failure(callUnary(bench.client(address), 'submitJob', { spec }));
-    expect(error.facts).toMatchObject(TOO_OLD);
-    expect(error.message).toContain('ExecTask.script');
+    expect(error.status).toBe('UNIMPLEMENTED');
     expect(received).toEqual([]);
   });
 
   it('never receives a new field in the request for a stream', async () => {
     const stream = bench.client(address).getJobLogs({ jobId: 'j1', follow: true });
-    expect((await failure(messagesOf(stream).next())).facts).toMatchObject(TOO_OLD);
+    expect((await failure(messagesOf(stream).next())).status).toBe('UNIMPLEMENTED');
     expect(received).toEqual([]);
-  });
-
-  it('is too old for a wholly new method', async () => {
-    const client = bench.keep(connect(services.ScheduleService, address, PLAIN));
-    expect((await failure(callUnary(client, 'getWorkdays', { name: 'de' }))).facts).toMatchObject(TOO_OLD);
-  });
-
-  it('is recognised as a coordinator even if it refuses the caller', async () => {
-    getJobStatus = status.UNAUTHENTICATED;
-    const error = await failure(callUnary(bench.client(address), 'submitJob', { spec: SCRIPT }));
-    expect(error.facts).toMatchObject(TOO_OLD);
-  });
-
-  it('counts as unavailable if it stops serving before it is recognised', async () => {
-    getJobStatus = status.UNAVAILABLE;
-    const error = await failure(callUnary(bench.client(address), 'submitJob', { spec: SCRIPT }));
-    expect(error.status).toBe('UNAVAILABLE');
   });
 
   it('serves a request that leaves new fields at their defaults', async () => {
@@ -104,25 +78,6 @@ describe('a server without strict paths, like the first 0.2 release', () => {
     const client = bench.keep(connect(services.AgentService, address, PLAIN));
     await callUnary(client, 'reportGuardEnded', { workerId: 'w1' });
     expect(received).toHaveLength(1);
-  });
-});
-
-describe('a gRPC server that is no coordinator is not taken for an old one', () => {
-  const UNKNOWN_METHOD = { status: 'UNIMPLEMENTED', reason: '' };
-
-  it('by a wholly new method', async () => {
-    const client = bench.keep(connect(services.ScheduleService, await bench.serve({}), PLAIN));
-    expect((await failure(callUnary(client, 'getWorkdays', { name: 'de' }))).facts).toMatchObject(UNKNOWN_METHOD);
-  });
-
-  it('by a new field of an old method', async () => {
-    const client = bench.client(await bench.serve({}));
-    expect((await failure(callUnary(client, 'submitJob', { spec: SCRIPT }))).facts).toMatchObject(UNKNOWN_METHOD);
-  });
-
-  it('by a new field in the request for a stream', async () => {
-    const stream = bench.client(await bench.serve({})).getJobLogs({ jobId: 'j1', follow: true });
-    expect((await failure(messagesOf(stream).next())).facts).toMatchObject(UNKNOWN_METHOD);
   });
 });
 

@@ -102,13 +102,6 @@ export const LONE_JOB_MUTANTS = [
     ...IN_PLACER,
   }),
   mutant({
-    id: 'p29-worker-before-level',
-    title: 'the leader adds a worker to a submission that older members must read',
-    quietBecause: 'the cluster is at the newest level',
-    edits: [edit(PLACER, 'if (this.modules.view.featureLevel < ASSIGN_ON_SUBMISSION_LEVEL) return undefined;', '')],
-    ...IN_PLACER,
-  }),
-  mutant({
     id: 'p29-refill-ignores-rivals',
     title: 'a refill passes a job that became ready after the leader planned it',
     quietBecause: 'no job arrives during the backlog',

@@ -30,7 +30,7 @@ export const WRITE_MUTANTS = [
   writeMutant(
     'refused-submission-without-fence',
     'the retry of a submission is refused without fencing the earlier tries',
-    edit(coordinator('submit-once.ts'), 'if (!mayBeRetry(write)) return outcome;', 'return outcome;'),
+    edit(coordinator('submit-once.ts'), 'write === undefined || !mayBeRetry(write)', 'true'),
   ),
   writeMutant(
     'eviction-without-floor',

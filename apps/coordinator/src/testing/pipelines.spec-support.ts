@@ -1,4 +1,4 @@
-import { featureLabels, MAX_FEATURE_LEVEL } from '@synod/jobs';
+import { featureLabels, MAX_FEATURE_LEVEL, MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, JobId, JobRecord, ScheduleRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { MemoryHistoryStore } from '@synod/storage';
@@ -102,7 +102,8 @@ export class TestPipelines {
       nominalMs: [timeMs],
       overlap: 'allowAll',
       dates,
-      ...dayTimesField(view, new ScheduleTimes(view), record, dates),
+      // At an old level, this stands for a run that an early release has created without the times of its day.
+      ...(view.featureLevel >= MIN_SERVING_LEVEL && dayTimesField(view, new ScheduleTimes(view), record, dates)),
     });
     const jobId = view.schedule(scheduleId)?.ledger.at(-1)?.jobId as JobId;
     if (outcome !== undefined) this.end(jobId, outcome);

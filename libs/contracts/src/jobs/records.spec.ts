@@ -63,19 +63,6 @@ describe('round trips over the wire', () => {
     );
   });
 
-  it.each(['allow', 'cancel'] as const)(
-    'hide the duplicate policy %s, which older workers don’t know',
-    (onDuplicate) => {
-      fc.assert(
-        fc.property(anySpec, anyToken, (given, fencingToken) => {
-          const spec = { ...given, uniqueKey: 'k', onDuplicate };
-          const received = overTheWire('Assignment', assignmentToWire({ jobId: 'j', attempt: 1, fencingToken, spec }));
-          expect(received.spec).toMatchObject({ uniqueKey: 'k', onDuplicate: 'DUPLICATE_POLICY_UNSPECIFIED' });
-        }),
-      );
-    },
-  );
-
   it('keep assignments', () => {
     fc.assert(
       fc.property(anySpec, anyToken, (spec, fencingToken) => {

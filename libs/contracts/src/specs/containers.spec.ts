@@ -1,4 +1,4 @@
-import { neededFeatureLevel, stepsOf, WORKFLOW_CORRECTIONS_LEVEL, workerFits } from '@synod/jobs';
+import { neededFeatureLevel, stepsOf, workerFits } from '@synod/jobs';
 import type { Command, ScheduleSpec } from '@synod/jobs';
 import { MOUNTS_MAX } from '@synod/wire';
 import type { WireExecTaskInput, WireJobSpecInput } from '@synod/wire';
@@ -102,7 +102,7 @@ describe('a command with an image', () => {
       { type: 'stageJobs', stagingId: 's', specs: [spec] },
       { type: 'setSchedule', spec: { job: spec } as ScheduleSpec },
     ] as Command[];
-    expect(commands.map(neededFeatureLevel)).toEqual(commands.map(() => WORKFLOW_CORRECTIONS_LEVEL));
+    expect(commands.map(neededFeatureLevel)).toEqual(commands.map(() => 10));
   });
 
   it('fits only workers that support containers', () => {

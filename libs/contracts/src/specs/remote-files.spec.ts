@@ -1,4 +1,4 @@
-import { neededFeatureLevel, WORKFLOW_CORRECTIONS_LEVEL, workerFits } from '@synod/jobs';
+import { neededFeatureLevel, workerFits } from '@synod/jobs';
 import type { Command, ScheduleSpec } from '@synod/jobs';
 import { FETCH_MAX } from '@synod/wire';
 import type { WireJobSpecInput, WireRemoteFileInput } from '@synod/wire';
@@ -81,7 +81,7 @@ describe('a command with fetch', () => {
       { type: 'stageJobs', stagingId: 's', specs: [spec] },
       { type: 'setSchedule', spec: { job: spec } as ScheduleSpec },
     ] as Command[];
-    expect(commands.map(neededFeatureLevel)).toEqual(commands.map(() => WORKFLOW_CORRECTIONS_LEVEL));
+    expect(commands.map(neededFeatureLevel)).toEqual(commands.map(() => 10));
   });
 
   it('fits only workers that support fetch', () => {

@@ -1,4 +1,4 @@
-import { FIRST_FEATURE_LEVEL, neededFeatureLevel, stepSpec, WORKFLOW_CORRECTIONS_LEVEL, workerFits } from '@synod/jobs';
+import { FIRST_FEATURE_LEVEL, neededFeatureLevel, stepSpec, workerFits } from '@synod/jobs';
 import type { Command, ScheduleSpec } from '@synod/jobs';
 import { ARGUMENT_MAX_BYTES } from '@synod/wire';
 import type { WireJobSpecInput } from '@synod/wire';
@@ -45,7 +45,7 @@ describe('a job with a script', () => {
       { type: 'stageJobs', stagingId: 's', specs: [spec] },
       { type: 'setSchedule', spec: { job: spec } as ScheduleSpec },
     ] as Command[];
-    expect(commands.map(neededFeatureLevel)).toEqual(commands.map(() => WORKFLOW_CORRECTIONS_LEVEL));
+    expect(commands.map(neededFeatureLevel)).toEqual(commands.map(() => 10));
   });
 
   it('fits only workers that support scripts, also as a step or after a failure', () => {

@@ -2,7 +2,7 @@ import { featureLabels, offerLabels, restoreJobsStateMachine } from '@synod/jobs
 import type { JobSpec, Resources } from '@synod/jobs';
 import { Scene } from '../explain/scene.spec-support.js';
 import { Planner } from '../planner.js';
-import { Cluster, everyone } from '../planner.spec-support.js';
+import { everyone } from '../planner.spec-support.js';
 import { HOLD_AFTER_MS, HoldPlanner } from './hold-planner.js';
 import { MAX_BACKFILL_SKIPS } from './hold-round.js';
 import { FIRST_STALL_TIMEOUT_MS } from './stalls.js';
@@ -155,21 +155,6 @@ describe('a large job', () => {
     const first = scene.submitOne({ ...LARGE, workerLabels: { name: 'w1' } });
     const second = scene.awaitHold({ workerLabels: { name: 'w2' } });
     expect(scene.held).toEqual({ w1: first, w2: second });
-  });
-
-  it('gets no worker below feature level 11', () => {
-    const cluster = new Cluster();
-    cluster.command({ type: 'setFeatureLevel', level: 10 });
-    cluster.open('w1', { labels: offerLabels({ cpu: 4 }) });
-    cluster.submit(2, LARGE);
-    let nowMs = 1_000;
-    const holds = new HoldPlanner(cluster.machine, () => nowMs);
-    cluster.assign(new Planner({ holds }).plan(cluster.machine, everyone, 9));
-    nowMs += HOLD_AFTER_MS;
-    expect(holds.review(everyone)).toBeUndefined();
-    expect(cluster.command({ type: 'setWorkerHolds', holds: [] }).type).toBe('refused');
-    cluster.newestLevel();
-    expect(holds.review(everyone)?.holds).toHaveLength(1);
   });
 });
 

@@ -5,20 +5,19 @@ import { MemoryReports } from './memory-reports.js';
 const GIB = 2 ** 30;
 
 describe('asking the other members for their memory', () => {
-  it('limits an older member by its memory alone, learns nothing from a silent one, and asks again after a restart', async () => {
+  it('a member is asked until it reports its memory, and again after its restart', async () => {
     const clock = new VirtualClock();
-    const answers: Record<string, Partial<ProcessMemory>> = {
+    const answers: Record<string, ProcessMemory | undefined> = {
       current: { memoryBytes: GIB, heapLimitBytes: 1 },
-      older: { memoryBytes: GIB },
-      oldest: {},
+      late: undefined,
     };
     const learned: Record<string, ProcessMemory> = {};
-    const streams: Record<string, object> = { current: {}, older: {}, oldest: {} };
+    const streams: Record<string, object> = { current: {}, late: {} };
     const reports = new MemoryReports({
       limits: { learn: (id, memory) => (learned[id] = memory) },
       reachablePeers: () => [...Object.keys(answers), 'failing'],
       streamFrom: (id) => streams[id],
-      ask: (id) => (answers[id] ? Promise.resolve(answers[id]) : Promise.reject(new Error('no answer'))),
+      ask: (id) => (id in answers ? Promise.resolve(answers[id]) : Promise.reject(new Error('no answer'))),
       clock,
       timers: clock,
     });
@@ -28,11 +27,11 @@ describe('asking the other members for their memory', () => {
     };
     reports.start();
     await pass(200);
-    expect(learned).toEqual({ current: answers['current'], older: { memoryBytes: GIB, heapLimitBytes: GIB } });
+    expect(learned).toEqual({ current: answers['current'] });
     answers['current'] = { memoryBytes: 2 * GIB, heapLimitBytes: 2 };
-    answers['oldest'] = { memoryBytes: GIB };
+    answers['late'] = { memoryBytes: GIB, heapLimitBytes: 3 };
     await pass(2_000);
-    expect(learned).toMatchObject({ current: { memoryBytes: GIB }, oldest: { memoryBytes: GIB } });
+    expect(learned).toMatchObject({ current: { memoryBytes: GIB }, late: { memoryBytes: GIB } });
     streams['current'] = {};
     await pass(200);
     expect(learned['current']).toEqual(answers['current']);

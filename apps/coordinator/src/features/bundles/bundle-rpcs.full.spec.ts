@@ -230,16 +230,3 @@ describe('a bundle that has expired', () => {
     }
   });
 });
-
-describe('a cluster below feature level 10', () => {
-  beforeAll(async () => {
-    bench = await HttpBench.start(9);
-  });
-  afterAll(() => bench.stop());
-
-  it('refuses uploads and jobs with files', async () => {
-    const { archive, exec } = await pack('early');
-    expect(await upload(archive)).toMatchObject(refusedWith(409, 'FEATURE_LEVEL_TOO_LOW'));
-    expect(await bench.post('/v1/jobs', { exec })).toMatchObject(refusedWith(409, 'FEATURE_LEVEL_TOO_LOW'));
-  });
-});

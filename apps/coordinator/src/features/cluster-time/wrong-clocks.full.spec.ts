@@ -137,14 +137,4 @@ describe('a group with wrong clocks', () => {
     for (const [index, id] of group.ids.entries()) setClocks(index * YEAR_MS, [id]);
     await expect(reset()).rejects.toMatchObject({ reason: 'CLOCKS_DISAGREE' });
   });
-
-  it('cluster (N=1) at level 13 follows a forward jump on request, and refuses to go back', async () => {
-    group = await TestGroup.start(1, 13);
-    await group.until('level 13', () => group.theLeader().kernel.view.featureLevel === 13);
-    setClocks(YEAR_MS);
-    await reset();
-    expect(await yearsAhead()).toBe(1);
-    setClocks(0);
-    await expect(reset()).rejects.toMatchObject({ facts: { code: 'featureLevelTooLow', needed: 14 } });
-  });
 });

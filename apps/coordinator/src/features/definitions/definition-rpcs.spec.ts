@@ -1,5 +1,5 @@
 import { describeError } from '@synod/contracts';
-import { SECRET_MASK } from '@synod/jobs';
+import { MIN_SERVING_LEVEL, SECRET_MASK } from '@synod/jobs';
 import type { Command, CommandReply, TokenRecord } from '@synod/jobs';
 import { ClientPool, createRpcServer, knownFieldsMetadata } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
@@ -40,9 +40,9 @@ let pool: ClientPool<InstanceType<(typeof services)['DefinitionService']>>;
 let address: string;
 let token: Pick<TokenRecord, 'role' | 'queues'>;
 
-async function start(level: number): Promise<void> {
+async function start(): Promise<void> {
   state = new TestState('c1', { maxSchedules: 3 });
-  state.apply({ type: 'setFeatureLevel', level });
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   token = { role: 'admin', queues: [] };
   server = createRpcServer({
     security: SECURITY,
@@ -82,13 +82,8 @@ async function apply(...definitions: WireDefinitionInput[]): Promise<void> {
   for (const definition of definitions) await applyOne(definition);
 }
 
-it('a plan needs feature level 10', async () => {
-  await start(9);
-  expect(await plan([QUEUE]).catch(codeOf)).toBe('FEATURE_LEVEL_TOO_LOW');
-});
-
 describe('a plan', () => {
-  beforeEach(() => start(10));
+  beforeEach(start);
 
   it('warns of a notification whose schedule is renamed, whether or not the notification is in the files', async () => {
     const watcher = (name: string, set: string) => ({ name, set, notification: { to: ['mailto:a'], schedule: 'old' } });
@@ -243,7 +238,7 @@ describe('a plan', () => {
 });
 
 it('a plan reports that the secret of an inner step changes, without showing it', async () => {
-  await start(18);
+  await start();
   await apply(withInnerPassword('old-secret'));
   const changes = await plan([withInnerPassword('new-secret')]);
   expect(changes).toMatchObject([{ action: 'update', secretChanges: true }]);
@@ -251,7 +246,7 @@ it('a plan reports that the secret of an inner step changes, without showing it'
 });
 
 describe('schedules that wait for each other', () => {
-  beforeEach(() => start(13));
+  beforeEach(start);
 
   const waiting = (name: string, upstream: string) =>
     schedule(name, { job: { workflow: { steps: [{ name: 'w', job: { wait: { schedule: upstream } } }] } } });

@@ -21,8 +21,8 @@ class Cluster extends TestParent {
     propose: (command: Command) => Promise.resolve(this.apply(command).replies[0] as CommandReply),
   };
 
-  constructor(spec: Partial<JobSpec>, level?: number) {
-    super(spec, level);
+  constructor(spec: Partial<JobSpec>) {
+    super(spec);
     const worker = aWorker('w2', {
       handlers: ['work'],
       labels: { '!parts': '', '!supports.journals': '', '!supports.journalsV2': '' },
@@ -184,11 +184,6 @@ it('the refusal of an unknown name lists the names in the journal', async () => 
     status: 'FAILED_PRECONDITION',
     message: expect.stringContaining('charge, label') as string,
   });
-});
-
-it('even the dry run of a cut is refused below feature level 13', async () => {
-  const cluster = new Cluster(HANDLER, 12);
-  await expect(cluster.prepare({ fresh: true })).rejects.toMatchObject({ facts: { code: 'featureLevelTooLow' } });
 });
 
 it('the retry of a workflow says that a restarted step keeps its payload, and how to start over', async () => {

@@ -1,5 +1,5 @@
 import { signalRequestFromWire } from '@synod/contracts';
-import { CHILD_JOBS_LABEL, featureLabels } from '@synod/jobs';
+import { CHILD_JOBS_LABEL, featureLabels, findSignal } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JournalWrite, Step } from '@synod/jobs';
 import type { WireSignalJobRequest } from '@synod/wire';
 import { aSpec, aWorker } from '../../testing/basics.spec-support.js';
@@ -67,7 +67,6 @@ class SignalledJob extends TestParent {
   async signal(suffix: string, request: Partial<WireSignalJobRequest> = {}) {
     const modules = {
       findJob: this.findJob,
-      hasUserKey: () => false,
       readPoint: () => Promise.resolve(),
       propose: (command: Command) => Promise.resolve(this.apply(command).replies[0] as CommandReply),
     };
@@ -87,6 +86,17 @@ describe('a signal for a handler job', () => {
     await job.suspend();
     expect(await job.signal('.aprove')).toEqual({ outcome: 'kept', name: 'aprove', waitsFor: 'approve' });
     expect(await job.signal('.approve')).toEqual({ outcome: 'delivered', name: 'approve' });
+  });
+
+  it.each([
+    ['', false],
+    ['synod-auto-3f2b8c1e-7a4d-4e9b-8c55-0d1e2f3a4b5c', false],
+    ['3f2b8c1e-7a4d-4e9b-8c55-0d1e2f3a4b5c', true],
+  ])("the journal records the signal's key '%s' only if a user chose it: %s", async (idempotencyKey, isRecorded) => {
+    const job = new SignalledJob();
+    await job.suspend();
+    await job.signal('.early', { idempotencyKey });
+    expect(findSignal((await job.job()).journal, 'early')?.key !== undefined).toBe(isRecorded);
   });
 
   it('a job in the history tells a repetition from a conflict and from a signal that is too late', async () => {

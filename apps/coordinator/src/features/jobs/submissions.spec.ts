@@ -1,5 +1,5 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { JobSpec, SubmitJobs } from '@synod/jobs';
-import { STAGING_LEVEL } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { setCaller } from '../../api/access/caller.js';
 import type { Caller } from '../../api/access/caller.js';
@@ -17,7 +17,7 @@ describe('a large submission (N=3)', () => {
 
   beforeEach(async () => {
     group = await TestGroup.start();
-    const isReady = (node: TestNode) => node.replication.state.view.featureLevel >= STAGING_LEVEL;
+    const isReady = (node: TestNode) => node.replication.state.view.featureLevel >= MIN_SERVING_LEVEL;
     await group.until('the feature level', () => group.all.every(isReady));
   });
 

@@ -1,3 +1,4 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { advance, quiet, settled, TestState } from '../../testing/basics.spec-support.js';
@@ -10,7 +11,7 @@ import { MAX_UNWRITTEN_ROWS, TimeAdvancer } from './time-advancer.js';
 function setUp() {
   const clock = new VirtualClock();
   const state = new TestState();
-  state.apply({ type: 'setFeatureLevel', level: 3 });
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   const proposed: number[] = [];
   const log = { refuses: false, stampOffsetMs: 0 };
   const advancer = new TimeAdvancer({

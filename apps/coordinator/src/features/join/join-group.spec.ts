@@ -36,8 +36,8 @@ async function joinAfterRefusal(reason: GrpcErrorCode) {
   });
 }
 
-it('a joining coordinator waits for a new group to raise its feature level', async () => {
-  await expect(joinAfterRefusal('FEATURE_LEVEL_TOO_LOW')).resolves.toMatchObject({ clusterId: 'the-cluster' });
+it('a joining coordinator tries again while the group has no leader', async () => {
+  await expect(joinAfterRefusal('NO_LEADER')).resolves.toMatchObject({ clusterId: 'the-cluster' });
 });
 
 it('a joining coordinator stops when the group refuses it for a lasting reason', async () => {

@@ -1,4 +1,4 @@
-import { featureLabels } from '@synod/jobs';
+import { featureLabels, MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import type { WireGetJobLogsResponse, WireGetJobLogsResponseInput } from '@synod/wire';
@@ -111,7 +111,7 @@ describe('job logs', () => {
     async (attempt) => {
       const test = new TestLogs({ assigned: false });
       const { state, jobId } = test;
-      state.apply({ type: 'setFeatureLevel', level: 17 });
+      state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
       state.apply({
         type: 'openAgentSession',
         worker: aWorker('w2', { capacity: 1, labels: featureLabels(['recalls']) }),

@@ -42,9 +42,4 @@ describe('the alert about the backlog', () => {
     pool.keys = 59;
     expect(alert.review(EMPTY, OPEN)).toEqual({ warnings: [] });
   });
-
-  it('is not proposed while older members could not read it', () => {
-    const alert = new BacklogAlert({ id: 'c1', memoryBytes: 1_000 }, NO_KEYS);
-    expect(alert.review({ ...EMPTY, jobs: 100, budgetBytes: undefined }, [])).toBeUndefined();
-  });
 });

@@ -1,4 +1,4 @@
-import { COMPONENT_ALERTS_LEVEL, neededFeatureLevel } from '@synod/jobs';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { startLeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -8,10 +8,10 @@ import { messageOf } from './message.js';
 import type { Message } from './message.js';
 
 /** The leader c1 of three members. A member that is missing from `degraded` doesn't answer. */
-function setUp(level = COMPONENT_ALERTS_LEVEL) {
+function setUp() {
   const clock = new VirtualClock();
   const state = new TestState();
-  state.apply({ type: 'setFeatureLevel', level });
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   const notification = { to: ['ops@example.com'], on: ['cluster'], queue: '', schedule: '', labels: {} } as const;
   state.apply({ type: 'setNotification', name: 'ops', notification, keepsKey: false });
   const component = aComponent(clock, 'notifications');
@@ -68,14 +68,7 @@ describe('alerts about degraded components', () => {
     degraded.set('c2', []);
     await pass();
     expect(messages()[1]?.title).toBe('Over: The component history of the coordinator c2 works again');
-    expect(proposed.map(neededFeatureLevel)).toEqual([13, 13]);
-  });
-
-  it('nothing is proposed while an older member keeps the feature level low', async () => {
-    const { degraded, proposed, pass } = setUp(COMPONENT_ALERTS_LEVEL - 1);
-    degraded.set('c2', [{ component: 'history', reason: 'EIO' }]);
-    await pass();
-    expect(proposed).toEqual([]);
+    expect(proposed).toHaveLength(2);
   });
 
   it('an alert about the notifications that is stuck in the outbox is sent directly, once', async () => {

@@ -9,7 +9,7 @@ const LIMITED = 'slack:https://chat.test/hook';
 const OTHER = 'mailto:ops@example.org';
 const BUSY = { error: 'it answered with status 429', isRefused: false, retryAfterMs: 30_000 };
 
-describe.each([9, 10])('a receiver that answers with Retry-After (feature level %i)', (level) => {
+describe('a receiver that answers with Retry-After', () => {
   let state: TestParent;
   let clock: VirtualClock;
   let dispatcher: NotificationDispatcher;
@@ -30,7 +30,7 @@ describe.each([9, 10])('a receiver that answers with Retry-After (feature level 
   }
 
   beforeEach(async () => {
-    state = new TestParent({}, level);
+    state = new TestParent({});
     const notification = { to: [LIMITED, OTHER], on: ['failed'], queue: '', schedule: '', labels: {} } as const;
     state.apply({ type: 'setNotification', name: 'ops', notification, keepsKey: false });
     failJobIn('first');
@@ -67,9 +67,9 @@ describe.each([9, 10])('a receiver that answers with Retry-After (feature level 
     expect(state.machine.notifications.outbox()).toEqual([]);
   });
 
-  it('has its failure recorded, from level 10 with the wait', () => {
+  it('has its failure recorded with the wait', () => {
     const [message] = state.machine.notifications.outbox();
-    expect(message).toMatchObject({ failedTries: 1, nextTryMs: state.machine.timeMs + (level < 10 ? 1_000 : 30_000) });
+    expect(message).toMatchObject({ failedTries: 1, nextTryMs: state.machine.timeMs + 30_000 });
   });
 
   it('gets its message at once after a redrive', async () => {

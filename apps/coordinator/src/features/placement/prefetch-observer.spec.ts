@@ -1,4 +1,4 @@
-import { CHILD_JOBS_LABEL, featureLabels } from '@synod/jobs';
+import { CHILD_JOBS_LABEL, featureLabels, MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, JobSpec } from '@synod/jobs';
 import { Planner } from '@synod/scheduling';
 import { VirtualClock } from '@synod/testkit';
@@ -28,7 +28,7 @@ class OneAgent {
 
   constructor(specs: readonly JobSpec[]) {
     const labels = { ...featureLabels(['prefetch']), [CHILD_JOBS_LABEL]: '' };
-    this.apply({ type: 'setFeatureLevel', level: 10 });
+    this.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     this.apply({ type: 'openAgentSession', worker: aWorker('w1', { capacity: CAPACITY, labels }), held: [] });
     for (const spec of specs) this.apply({ type: 'submitJobs', specs: [spec], idempotencyKey: '' });
   }

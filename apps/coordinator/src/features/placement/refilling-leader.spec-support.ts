@@ -59,14 +59,14 @@ export class RefillingLeader {
     propose: (batch) => this.log.push(...batch),
   });
 
-  constructor(level = MAX_FEATURE_LEVEL) {
+  constructor() {
     const fail = (error: unknown) => {
       throw error;
     };
     const refiller = new SlotRefiller({ plannerLoop: this.loop, component: { fail } });
     this.proposals.amendWith((commands) => refiller.amend(commands));
     startLeaderTask(this.loop);
-    this.receive({ type: 'setFeatureLevel', level });
+    this.receive({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
   }
 
   receive(...commands: readonly Command[]): void {

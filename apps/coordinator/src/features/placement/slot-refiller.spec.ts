@@ -1,4 +1,3 @@
-import { decodeCommand } from '@synod/contracts';
 import { offerLabels } from '@synod/jobs';
 import type { JobSpec, QueueSettings } from '@synod/jobs';
 import { aSpec } from '../../testing/basics.spec-support.js';
@@ -18,8 +17,8 @@ const BACKLOGS: [string, Partial<QueueSettings>, Partial<JobSpec>[]][] = [
   ['of array tasks', { fair: true }, [{ array: { size: 3, maxRunning: 0, maxFailed: 0 } }]],
 ];
 
-async function leaderWithBacklog(capacity: number, level?: number): Promise<RefillingLeader> {
-  const leader = new RefillingLeader(level);
+async function leaderWithBacklog(capacity: number): Promise<RefillingLeader> {
+  const leader = new RefillingLeader();
   leader.open('w1', { capacity });
   leader.submit(20);
   await leader.applyAll();
@@ -133,12 +132,5 @@ describe('refilling a slot', () => {
     );
     leader.receive(ends);
     expect(await leader.applyAll()).toEqual([oldest]);
-  });
-
-  it('the leader leaves reports as they are below level 15', async () => {
-    const leader = await leaderWithBacklog(1, 14);
-    const ends = leader.takeEnds('w1');
-    leader.receive(ends);
-    expect(leader.log.map(({ command }) => decodeCommand(command).body)).toEqual([ends]);
   });
 });

@@ -52,7 +52,6 @@ class TestLeader {
   private readonly placer = new SubmissionPlacer({
     plannerLoop: this.loop,
     planner: this.planner,
-    view: this.view,
     component: this.component,
   });
   readonly proposals = new LeaderProposals({
@@ -61,9 +60,9 @@ class TestLeader {
     propose: (batch) => this.log.push(...batch),
   });
 
-  constructor(level = MAX_FEATURE_LEVEL) {
+  constructor() {
     this.proposals.amendWith((commands) => this.placer.amend(commands));
-    this.state.apply({ type: 'setFeatureLevel', level });
+    this.state.apply({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
     startLeaderTask(this.loop);
     for (const workerId of ['w1', 'w2']) {
       this.state.apply({ type: 'openAgentSession', worker: aWorker(workerId), held: [] });
@@ -176,12 +175,6 @@ describe('placing a job on its submission', () => {
 
   it('stops with the leader’s tasks', () => {
     stopLeaderTask(leader.loop);
-    expect(leader.receive(LONE)).toEqual([]);
-  });
-
-  it('waits for feature level 13, because an older member cannot read the worker', () => {
-    stopLeaderTask(leader.loop);
-    leader = new TestLeader(12);
     expect(leader.receive(LONE)).toEqual([]);
   });
 

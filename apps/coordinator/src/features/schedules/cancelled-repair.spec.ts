@@ -23,8 +23,8 @@ function newestRun(scheduleId: string): JobId {
   return repairs.view.schedule(scheduleId)?.ledger.at(-1)?.jobId ?? '';
 }
 
-async function completeWeek(level?: number): Promise<void> {
-  repairs = new Repairs(level);
+async function completeWeek(): Promise<void> {
+  repairs = new Repairs();
   await repairs.define('hours', { cron: '0 0,12 * * *' });
   await repairs.define('days', { job: workingIn('days', afterWaits({ schedule: 'hours' })) });
   const week = afterWaits({ schedule: 'days', daysBefore: 1, throughDaysBefore: 7 });
@@ -43,13 +43,6 @@ it('cancelling the first run of a repair cancels the chain behind it, and the re
   expect(repairs.recordOf(later[0])?.cancelReason).toContain(`${hour} of hours for ${march(3)}`);
   expect([repairs.view.scheduleDay('week', march(9)).status, repairs.outdated()]).toEqual(['succeeded', []]);
   expect(outcomes(await repairHour())).toEqual(['succeeded', 'succeeded', 'succeeded']);
-});
-
-it('below feature level 15, the later runs of a cancelled repair go on', async () => {
-  await completeWeek(14);
-  const [hour, ...later] = await repairHour();
-  cancel(hour);
-  expect(outcomes(later)).toEqual(['succeeded', 'succeeded']);
 });
 
 it.each([

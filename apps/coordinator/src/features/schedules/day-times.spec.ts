@@ -1,3 +1,4 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord, ScheduleSpec } from '@synod/jobs';
 import { services } from '@synod/wire';
 import type { WireScheduleSpecInput } from '@synod/wire';
@@ -6,7 +7,6 @@ import { dayTimesField, lacksDayTimes, timesOnDate } from './day-times.js';
 import { ScheduleTimes } from './schedule-times.js';
 import { setScheduleCommand } from './set-schedule.js';
 import { trigger } from './trigger.js';
-import { unfitnessOf } from './upstream-checks.js';
 
 const BERLIN = { timeZone: 'Europe/Berlin' };
 const HOURLY = { cron: '0 * * * *' };
@@ -39,7 +39,7 @@ function start(level: number): void {
   state.apply({ type: 'setFeatureLevel', level });
 }
 
-beforeEach(() => start(14));
+beforeEach(() => start(MIN_SERVING_LEVEL));
 
 it.each([
   [{ ...HOURLY, ...BERLIN }, MONDAY, 24],
@@ -72,19 +72,11 @@ it.each([HOURLY, { cron: '@daily' }, { everyMs: 1_000 }])(
   },
 );
 
-it('below feature level 14, no command names times and no step can wait for an hourly schedule', async () => {
-  start(13);
-  const spec = await define(HOURLY);
-  expect(fieldFor(MONDAY)).toEqual({});
-  expect(unfitnessOf(spec, 13)).toContain('feature level 14');
-  expect(unfitnessOf(spec, 14)).toBeUndefined();
-});
-
 it('an hourly schedule from before the upgrade lacks the times of its days until it runs again', async () => {
   start(13);
   await define(HOURLY);
-  await triggerFor(MONDAY);
-  state.apply({ type: 'setFeatureLevel', level: 14 });
+  state.apply({ type: 'triggerSchedule', scheduleId: 's', date: MONDAY });
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   expect(lacksDayTimes(record())).toBe(true);
   await triggerFor('2026-03-03');
   expect(lacksDayTimes(record())).toBe(false);

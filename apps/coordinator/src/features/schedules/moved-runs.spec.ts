@@ -1,4 +1,5 @@
 import { describeError } from '@synod/contracts';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { ClientPool, createRpcServer, knownFieldsMetadata } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
@@ -8,7 +9,7 @@ import { TimeSlices } from '../../kernel/time-slices.js';
 import { codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { callPatiently, handlersFor } from '../../testing/calls.spec-support.js';
 import { aWorkingMemory } from '../../testing/working-memory.spec-support.js';
-import { datesField } from './run-dates.js';
+import { datesOf } from './run-dates.js';
 import { scheduleRpcs } from './schedule-rpcs.js';
 import { ScheduleTimes } from './schedule-times.js';
 
@@ -57,8 +58,8 @@ describe('a schedule that moves its runs from days off', () => {
       state.nowMs = Math.max(state.nowMs, Math.min(wakeMs, at(time)));
       const [due] = schedules.take(state.machine, state.nowMs, 2);
       if (due === undefined) return;
-      const dates = datesField(state.machine, record(), due.nominalMs);
-      const marked = { ...times.markDaysOff(record(), due, state.nowMs), ...dates };
+      const dates = datesOf(record(), due.nominalMs);
+      const marked = { ...times.markDaysOff(record(), due, state.nowMs), dates };
       expect(state.apply({ type: 'fireSchedules', due: [marked] }).replies).toMatchObject([{ refusals: [undefined] }]);
     }
   }
@@ -66,7 +67,7 @@ describe('a schedule that moves its runs from days off', () => {
   beforeEach(async () => {
     state = new TestState();
     state.nowMs = at('2026-12-15T12');
-    state.apply({ type: 'setFeatureLevel', level: 13 });
+    state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     server = createRpcServer({ security: SECURITY, logger: quiet, describe: describeError });
     const context = {
       view: state.machine,

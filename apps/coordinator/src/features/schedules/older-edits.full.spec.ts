@@ -89,24 +89,13 @@ describe('replacing a schedule that has fields added after the first 0.2 release
     expect(await put(10_001)).toMatchObject({ status: 400 });
   });
 
-  it('an older client keeps skipIfPending and maxRuns by upserting a job scheduler, and can drop them nowhere', async () => {
-    const times = { cron: '@yearly', startAtMs: 1_000 };
-    const scheduler = { handler: { handler: 'bullmq:mail' } };
-    const setAsOlder = (job: WireJobSpecInput, startAtMs: number) =>
-      callPatiently(client, 'setSchedule', {
-        scheduleId: 'pending',
-        spec: { ...times, startAtMs, overlap: 'OVERLAP_POLICY_BUFFER_ONE', job },
-      });
-    const stored = async () => (await callPatiently(client, 'getSchedule', { scheduleId: 'pending' })).schedule?.spec;
+  it('an older client can’t drop skipIfPending and maxRuns by upserting a job scheduler', async () => {
+    const job = { handler: { handler: 'bullmq:mail' } };
     await bench.call('PUT', '/v1/schedules/pending', {
-      spec: { ...times, overlap: 'skipIfPending', maxRuns: 3, job: scheduler },
+      spec: { cron: '@yearly', overlap: 'skipIfPending', maxRuns: 3, job },
     });
-    await expect(setAsOlder(COMMAND, 1_000)).rejects.toMatchObject(TOO_OLD);
-    expect(await setAsOlder(scheduler, 1_000)).toMatchObject({ change: 'unchanged' });
-    // New times come with the older client's own form of a limit.
-    await setAsOlder(scheduler, 2_000);
-    expect((await stored())?.overlap).toBe('OVERLAP_POLICY_SKIP_IF_PENDING');
-    expect((await stored())?.maxRuns).toBeUndefined();
+    const spec = { cron: '@yearly', overlap: 'OVERLAP_POLICY_BUFFER_ONE', job } as const;
+    await expect(callPatiently(client, 'setSchedule', { scheduleId: 'pending', spec })).rejects.toMatchObject(TOO_OLD);
   });
 
   it('neither an older client nor the older Python library can drop the poll of a step', async () => {

@@ -293,15 +293,6 @@ it('a repair of a schedule that runs only on request is refused with the option 
   await expect(repairRest('upload', 3)).resolves.toMatchObject({ fired: 0 });
 });
 
-it('below feature level 14, a repair is refused and a dry run fires nothing', async () => {
-  const older = new Repairs(13);
-  await older.define('s');
-  const refused = older.backfill('s', march(3), march(3), DOWNSTREAM);
-  await expect(refused).rejects.toMatchObject({ facts: { code: 'featureLevelTooLow' } });
-  expect(runsOf(await older.backfill('s', march(3), march(3), { dryRun: true }))).toEqual(['s 3']);
-  expect(older.firedCount('s')).toBe(0);
-});
-
 describe('a repair behind which a keep policy has removed the runs', () => {
   beforeEach(async () => {
     const job = {

@@ -1,5 +1,5 @@
 import { formatTiming } from '@synod/cron';
-import { parseJobId } from '@synod/jobs';
+import { MIN_SERVING_LEVEL, parseJobId } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleSpec } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -15,7 +15,7 @@ const EVERY_SECOND = formatTiming({ kind: 'every', everyMs: 1_000, offsetMs: 0 }
 function setUp() {
   const clock = new VirtualClock();
   const state = new TestState();
-  state.apply({ type: 'setFeatureLevel', level: 3 });
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   const component = aComponent(clock);
   const log = { loses: false };
   const loops: ScheduleLoop[] = [];
@@ -70,8 +70,7 @@ describe('the schedule loop of a leader', () => {
   });
 
   it('the first runs of a day name its times, in as many commands as that takes', async () => {
-    const { clock, state, newLeader, set, record, apply } = setUp();
-    apply({ type: 'setFeatureLevel', level: 14 });
+    const { clock, state, newLeader, set, record } = setUp();
     const everyMs = 864_000;
     const timing = formatTiming({ kind: 'every', everyMs, offsetMs: (clock.wallMs() + 1_000) % everyMs });
     const ids = Array.from({ length: 120 }, (_, index) => `s${index}`);

@@ -1,4 +1,5 @@
 import { describeError } from '@synod/contracts';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply } from '@synod/jobs';
 import { ClientPool, createRpcServer } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
@@ -36,7 +37,7 @@ describe('the schedule service', () => {
   beforeEach(async () => {
     state = new TestState();
     state.nowMs = NOW_MS;
-    state.apply({ type: 'setFeatureLevel', level: 3 });
+    state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     commands = [];
     server = createRpcServer({ security: SECURITY, logger: quiet, describe: describeError });
     const reads = { pass: () => Promise.resolve() } as unknown as ReadGate;
@@ -136,7 +137,6 @@ describe('the schedule service', () => {
   });
 
   it('stores a schedule without a timing, which is never due and has no times to preview or backfill', async () => {
-    state.apply({ type: 'setFeatureLevel', level: 10 });
     await set('deploy', {});
     const schedule = await get('deploy');
     expect(schedule?.spec).toMatchObject({ timing: { onRequest: true }, overlap: 'OVERLAP_POLICY_ALLOW_ALL' });
@@ -150,7 +150,6 @@ describe('the schedule service', () => {
   });
 
   it('does not let an older client turn a schedule that runs on request into a timed one', async () => {
-    state.apply({ type: 'setFeatureLevel', level: 10 });
     await set('deploy', {});
     // The first 0.2 release reads the unknown timing as an interval of 0, and sends that back in an edit.
     expect(await refused(set('deploy', every(0)))).toEqual(['CLIENT_TOO_OLD']);

@@ -37,16 +37,3 @@ it.each([
   expect(validated.total).toBe(STEPS);
   expect(validated.most).toBeLessThanOrEqual(STEPS / 5);
 });
-
-it('a cron step after a single value is refused until every coordinator can parse it', async () => {
-  const { serialize, deserialize } = loadWire().messages.SetScheduleRequest;
-  function set(cron: string, featureLevel: number) {
-    const request = deserialize(serialize({ scheduleId: 's', spec: { cron, job: { exec: { command: 'true' } } } }));
-    return setScheduleCommand({ ...modules, view: { featureLevel } as JobsView }, request);
-  }
-  for (const cron of ['0/2 * * * *', '0 1,10/2 * * *', '0 0 1 FEB/3 *']) {
-    await expect(set(cron, 14)).rejects.toMatchObject({ code: 'featureLevelTooLow' });
-    expect((await set(cron, 15)).command.spec.timing).toContain(cron);
-  }
-  await expect(set('*/2 1-23/2 * jan-dec/2 *', 14)).resolves.toHaveProperty('command');
-});

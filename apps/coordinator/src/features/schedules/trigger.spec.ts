@@ -1,4 +1,4 @@
-import { inputsOf, ON_REQUEST_TIMING } from '@synod/jobs';
+import { inputsOf, MIN_SERVING_LEVEL, ON_REQUEST_TIMING } from '@synod/jobs';
 import type { Command, CommandReply, JobRecord, ScheduleRecord, TriggerSchedule } from '@synod/jobs';
 import { services } from '@synod/wire';
 import type { WireScheduleSpecInput } from '@synod/wire';
@@ -40,7 +40,7 @@ function start(level: number): void {
   state.apply({ type: 'setFeatureLevel', level });
 }
 
-beforeEach(() => start(10));
+beforeEach(() => start(MIN_SERVING_LEVEL));
 
 it.each([
   [NIGHTLY, '2026-03-29'],
@@ -53,17 +53,9 @@ it.each([
 });
 
 it('a trigger of a schedule without a timing is for the day in the schedule’s time zone', async () => {
-  start(13);
   await define({ timeZone: 'Europe/Berlin' });
   await run({});
   expect(jobs().map((job) => inputsOf(job)?.date)).toEqual(['2026-03-29']);
-});
-
-it('a trigger at feature level 9 has no date', async () => {
-  start(9);
-  await define(NIGHTLY);
-  await run({});
-  expect(jobs().map((job) => inputsOf(job)?.date)).toEqual([undefined]);
 });
 
 describe('a trigger that an edit overtakes', () => {
@@ -114,23 +106,21 @@ it('a copy of a run keeps its values and its date, which are no change of its sc
   await define(regions('eu', 'us'));
   await run({ params: { region: 'us' }, date: '2020-01-01' });
   const job = jobs()[0] as JobRecord;
-  expect(copyOf(job, 10).specs[0]?.inputs).toMatchObject({ date: '2020-01-01', params: [{ value: 'us' }] });
+  expect(copyOf(job, MIN_SERVING_LEVEL).specs[0]?.inputs).toMatchObject({
+    date: '2020-01-01',
+    params: [{ value: 'us' }],
+  });
   expect(hasScheduleChanged(state.machine, job)).toBe(false);
 });
 
-it.each([
-  [12, false],
-  [13, true],
-])(
-  'the copy of a run from before the upgrade is accepted at level %i, and keeps its time: %s',
-  async (level, keeps) => {
-    await define(NIGHTLY);
-    await run({});
-    const job = jobs()[0] as JobRecord;
-    state.apply({ type: 'setFeatureLevel', level });
-    const reply = await propose({ type: 'submitJobs', idempotencyKey: '', ...copyOf(job, level) });
-    const copy = state.machine.job((reply as { jobIds: readonly string[] }).jobIds[0] ?? '') as JobRecord;
-    expect(inputsOf(copy)).toEqual(keeps ? inputsOf(job) : { date: '2026-03-29' });
-    expect(copy.firing?.scheduleId).toBe(keeps ? 's' : undefined);
-  },
-);
+it('the copy of a run from before the upgrade keeps its time and its schedule', async () => {
+  start(10);
+  await define(NIGHTLY);
+  await run({});
+  const job = jobs()[0] as JobRecord;
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
+  const reply = await propose({ type: 'submitJobs', idempotencyKey: '', ...copyOf(job, MIN_SERVING_LEVEL) });
+  const copy = state.machine.job((reply as { jobIds: readonly string[] }).jobIds[0] ?? '') as JobRecord;
+  expect(inputsOf(copy)).toEqual(inputsOf(job));
+  expect(copy.firing?.scheduleId).toBe('s');
+});

@@ -1,4 +1,5 @@
 import { describeError } from '@synod/contracts';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { ClientPool, createRpcServer } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
@@ -47,7 +48,7 @@ describe('a schedule with working days', () => {
   beforeEach(async () => {
     state = new TestState();
     state.nowMs = nightOf(24) + HOUR_MS;
-    state.apply({ type: 'setFeatureLevel', level: 10 });
+    state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     server = createRpcServer({ security: SECURITY, logger: quiet, describe: describeError });
     const propose = (command: Command) => Promise.resolve(state.apply(command).replies[0] as CommandReply);
     const reads = { pass: () => Promise.resolve() };

@@ -1,10 +1,10 @@
-import { SHARING_LEVEL } from '@synod/jobs';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import { anEnd, aWorker, TestState } from '../../testing/basics.spec-support.js';
 import { readyForMs } from './job-times.js';
 
 it('the time of a snooze does not count as waiting for a worker', () => {
   const state = new TestState('c1');
-  state.apply({ type: 'setFeatureLevel', level: SHARING_LEVEL });
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   state.apply({ type: 'openAgentSession', worker: aWorker('w1'), held: [] });
   const [jobId = ''] = state.submit(1);
   state.apply({ type: 'assignJobs', assignments: [state.assignment(jobId, 'w1')] });

@@ -36,7 +36,6 @@ function aLeader() {
       logger: { info: () => undefined, warn: () => undefined },
       monitor: { usableStore, noteRemoval: () => undefined },
       view: {
-        featureLevel: 15,
         values: {
           store: () => ({ marker: 'm', folder, adoptedFolders: world.adoptedFolders, keepForMs: KEEP_MS }),
           adoptedRetention: () =>

@@ -1,4 +1,5 @@
 import { setScheduleFromWire } from '@synod/contracts';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply } from '@synod/jobs';
 import { loadWire } from '@synod/wire';
 import type { HttpError } from '../../api/http/problems.js';
@@ -19,7 +20,7 @@ class Bench {
   private readonly rates = new DeliveryRates(1, this.clock);
 
   constructor() {
-    this.state.apply({ type: 'setFeatureLevel', level: 10 });
+    this.state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     for (const scheduleId of ['deploy', 'other']) this.set({ key: KEY }, scheduleId);
   }
 

@@ -1,4 +1,5 @@
 import { setScheduleFromWire } from '@synod/contracts';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { loadWire } from '@synod/wire';
@@ -18,8 +19,8 @@ class Bench {
   readonly recorder = new RefusalRecorder({ view: this.view, timers: this.clock, propose: (it) => this.propose(it) });
   readonly local = new LocalRefusals({ view: this.view, clock: this.clock, recorder: this.recorder, idPrefix: 'c1' });
 
-  constructor(level = 13) {
-    this.state.apply({ type: 'setFeatureLevel', level });
+  constructor() {
+    this.state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     const { serialize, deserialize } = loadWire().messages.SetScheduleRequest;
     const webhook = { verify: 'WEBHOOK_VERIFICATION_TOKEN' as const, key: 'the-key-of-the-webhook' };
     const request = { scheduleId: 'deploy', spec: { job: { exec: { command: 'true' } }, webhook } };
@@ -88,17 +89,6 @@ it('a batch whose reply is lost is sent again, and counts once', async () => {
   await bench.nextRound();
   expect(bench.proposed).toHaveLength(2);
   expect(await bench.shown()).toMatchObject({ deliveries: [DELIVERY], dropped: 0 });
-});
-
-it('below feature level 13, refusals are shown from memory, and recorded once the level rises', async () => {
-  const bench = new Bench(12);
-  bench.refuse(1);
-  await bench.nextRound();
-  expect(bench.proposed).toEqual([]);
-  expect(await bench.shown(['c2'])).toMatchObject({ deliveries: [DELIVERY], missingCoordinators: ['c2'] });
-  bench.state.apply({ type: 'setFeatureLevel', level: 13 });
-  await bench.nextRound();
-  expect(bench.recorded).toMatchObject({ deliveries: [DELIVERY] });
 });
 
 it('a coordinator that shuts down records the refusals that are waiting', async () => {

@@ -524,7 +524,6 @@ describe('session messages', () => {
     ...assignmentMessages(
       attempts,
       {
-        featureLevel: 3,
         journalScope: jest.fn(),
         mayHaveUnrecordedStep: jest.fn(),
         partInput: ({ parent }) => ({ parent }),

@@ -23,7 +23,7 @@ it.each([
   };
   const [message] = assignmentMessages(
     [attempt],
-    { featureLevel: 13, journalScope: jest.fn(), mayHaveUnrecordedStep: jest.fn(), partInput: jest.fn() },
+    { journalScope: jest.fn(), mayHaveUnrecordedStep: jest.fn(), partInput: jest.fn() },
     jest.fn(),
   );
   expect(message?.assignments?.assignments?.[0]?.spec?.startToCloseTimeoutMs).toBe(expectedMs);

@@ -17,19 +17,9 @@ async function endAttempt({ session, coordinator, jobId, applyAll }: Running, en
   await applyAll();
 }
 
-it('an assignment has journal version 2 only if both the cluster and the worker support it', async () => {
-  const runs = [await running({ features }), await running({ features, level: 13 }), await running()];
-  expect(runs.map((run) => run.lastAssignment()?.journalVersion)).toEqual([2, undefined, undefined]);
-});
-
-it('below feature level 14, new kinds of writes and restarts fail without ending the session', async () => {
-  const run = await running({ features, level: 13 });
-  await run.send(RECEIVE, FAILED_TRY, STEP);
-  await endAttempt(run, { restart: { payload: Buffer.from('2') } });
-  const tooLow = { message: expect.stringContaining('feature level 14') as string };
-  expect(run.answers()).toMatchObject([tooLow, tooLow, { outcome: 'JOURNAL_OUTCOME_ACCEPTED' }]);
-  expect(run.job()).toMatchObject({ state: 'failed', attempts: [{ end: tooLow }] });
-  expect(run.session.isOpen).toBe(true);
+it('an assignment has journal version 2 only if the worker supports it', async () => {
+  const runs = [await running({ features }), await running()];
+  expect(runs.map((run) => run.lastAssignment()?.journalVersion)).toEqual([2, undefined]);
 });
 
 it('a receive is answered with one message by default, and a failed try with its stored entry', async () => {

@@ -79,7 +79,7 @@ describe('journal writes on a session', () => {
     expect(session.isOpen).toBe(true);
   });
 
-  it('a call that is too large is refused with a code, in the words that version 0.5 recognizes', async () => {
+  it('a call that is too large is refused with a code, and with its size', async () => {
     const { send, applyAll, answers } = await running();
     const specs = Array.from({ length: 16 }, () => ({ handler: { handler: 'h', payload: Buffer.alloc(250_000) } }));
     await send({ name: 'a', call: { specs, isList: true } }, STEP);
@@ -141,14 +141,6 @@ describe('journal writes on a session', () => {
     coordinator.apply({ type: 'release', decidedAtMs: 1 });
     await applyAll();
     expect(answers()).toMatchObject([{ outcome: 'JOURNAL_OUTCOME_ACCEPTED' }]);
-  });
-
-  it('below feature level 13, an assignment has no scope, and a write is refused without a command', async () => {
-    const { coordinator, send, answers, lastAssignment } = await running({ level: 12 });
-    await send(STEP);
-    await settled();
-    expect([lastAssignment()?.journalScope, coordinator.proposed]).toEqual([undefined, []]);
-    expect(answers()).toMatchObject([{ message: expect.stringContaining('feature level 13') as string }]);
   });
 
   it('a worker without the feature journals gets no scope', async () => {

@@ -51,7 +51,7 @@ it('tasks with the largest results of earlier steps fit their messages beside ot
   const messages = [
     ...assignmentMessages(
       attempts,
-      { featureLevel: 3, journalScope: jest.fn(), mayHaveUnrecordedStep: jest.fn(), partInput: () => input },
+      { journalScope: jest.fn(), mayHaveUnrecordedStep: jest.fn(), partInput: () => input },
       jest.fn(),
     ),
   ];

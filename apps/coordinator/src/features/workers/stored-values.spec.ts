@@ -2,7 +2,6 @@ import { featureLabels } from '@synod/jobs';
 import type { Command, JobId, ValueRef } from '@synod/jobs';
 import { RESULT_MAX_BYTES } from '@synod/wire';
 import { aWorker } from '../../testing/basics.spec-support.js';
-import { endOf, reports } from './agent-session.spec-support.js';
 import { running } from './journal-session.spec-support.js';
 
 const VALUE: ValueRef = { sha256: 'a'.repeat(64), sizeBytes: 1_000_000 };
@@ -94,16 +93,4 @@ it.each([
   expect(run.answers().at(-1)?.entry).toMatchObject(entry);
   run.session.assign(state.machine.activeAttempts(run.session.worker?.workerId ?? ''));
   expect(run.lastAssignment()?.journal).toMatchObject([entry]);
-});
-
-it('below feature level 14, a report with a stored result fails its attempt without ending the session', async () => {
-  const { session, coordinator, jobId, applyAll, job } = await running({ features: NEW, level: 13 });
-  const resultRef = { ...VALUE, sizeBytes: String(VALUE.sizeBytes), expired: false };
-  await session.receive(reports(1, [endOf(coordinator.state, jobId, { resultRef })]));
-  await applyAll();
-  expect(job().attempts[0]?.end).toMatchObject({
-    outcome: 'failed',
-    message: expect.stringContaining('level 14') as string,
-  });
-  expect(session.isOpen).toBe(true);
 });

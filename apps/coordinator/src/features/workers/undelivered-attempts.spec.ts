@@ -1,4 +1,4 @@
-import { UNDELIVERED_ATTEMPTS_LEVEL } from '@synod/jobs';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import { watched } from '../../testing/basics.spec-support.js';
@@ -10,7 +10,7 @@ describe('a coordinator that lacks the key for a job’s secret', () => {
     const clock = new VirtualClock();
     const moves = new WorkerMoves(clock);
     const coordinator = new TestCoordinator();
-    coordinator.apply({ type: 'setFeatureLevel', level: UNDELIVERED_ATTEMPTS_LEVEL });
+    coordinator.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     const withSecretValues = (): never => {
       throw apiError('SECRETS_KEY_MISSING', 'no key');
     };

@@ -1,3 +1,4 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply } from '@synod/jobs';
 import { aWorker, quiet, settled, TestState } from '../../testing/basics.spec-support.js';
 import { WorkerEvictor } from './worker-evictor.js';
@@ -7,7 +8,7 @@ const DEADLINE_MS = 1;
 /** Creates an evictor and a draining worker that runs one attempt for each of the given modes. */
 function draining(modes: readonly ('oneLiveHolder' | 'atMostOnce')[], evictAtMs: number | undefined) {
   const state = new TestState();
-  state.apply({ type: 'setFeatureLevel', level: 2 });
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   state.apply({ type: 'openAgentSession', worker: aWorker('w1', { capacity: 9 }), held: [] });
   const jobIds = modes.flatMap((mode) => state.submit(1, { mode }));
   for (const jobId of jobIds) state.apply({ type: 'assignJobs', assignments: [state.assignment(jobId, 'w1')] });

@@ -1,4 +1,5 @@
 import { jobToWire } from '@synod/contracts';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { setCaller } from '../../api/access/caller.js';
@@ -14,7 +15,7 @@ it.each([
   const state = new TestState();
   const rules = { timing: 'onRequest', overlap: 'skip', catchUp: 'latest', catchUpWindowMs: 0, jitterMs: 0 } as const;
   const spec = { ...rules, job: aSpec({ queue: 'sales' }) };
-  state.apply({ type: 'setFeatureLevel', level: 13 });
+  state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   state.apply({ type: 'setSchedule', scheduleId: 'orders', spec, paused: false });
   state.apply({ type: 'triggerSchedule', scheduleId: 'orders', today: '2026-03-02' });
   const call = {} as CallContext;

@@ -1,10 +1,9 @@
-import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { JobRecord, JobSpec, RetryJob } from '@synod/jobs';
 import { aSpec } from '../../testing/basics.spec-support.js';
 import { anArray } from '../../testing/workflows.spec-support.js';
 import { retryOfCorrectedRun } from './corrected-run.js';
 
-const OPTIONS = { keepResults: false, featureLevel: MAX_FEATURE_LEVEL };
+const OPTIONS = { keepResults: false };
 
 const calling = (payload: string) => aSpec({ task: { kind: 'handler', handler: 'work', payload } });
 const inRegion = (value: string, spec: JobSpec): JobSpec => ({
@@ -39,9 +38,4 @@ it('an array keeps the tasks that succeeded with other parameters only if asked 
 it('an array cannot be corrected with another size', () => {
   const command = retryWith(aSpec(anArray(3)));
   expect(() => retryOfCorrectedRun(runOf(aSpec(anArray(2))), command, OPTIONS)).toThrow('same array size');
-});
-
-it('the correction of a single job names the feature level that it needs', () => {
-  const options = { ...OPTIONS, featureLevel: 13 };
-  expect(() => retryOfCorrectedRun(runOf(aSpec()), retryWith(aSpec()), options)).toThrow('featureLevelTooLow');
 });

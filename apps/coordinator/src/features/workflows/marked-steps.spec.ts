@@ -14,14 +14,9 @@ function running(line: string, more: { outputs?: string[] } = {}): Pick<Step, 'j
 }
 
 class Run extends TestParent {
-  async mark(names: readonly string[], fields: Partial<RetryJob> = {}, level = MAX_FEATURE_LEVEL) {
+  async mark(names: readonly string[], fields: Partial<RetryJob> = {}) {
     const job = await this.job();
-    const asked = withMarks(
-      job,
-      { type: 'retryJob', jobId: this.jobId, ifRevision: undefined, ...fields },
-      names,
-      level,
-    );
+    const asked = withMarks(job, { type: 'retryJob', jobId: this.jobId, ifRevision: undefined, ...fields }, names);
     const { command, plan } = await planRetry(job, asked, OPTIONS);
     expect(this.apply({ ...command, ended: job }).replies).toMatchObject([{ type: 'jobChanged' }]);
     return plan;
@@ -55,10 +50,6 @@ it.each<[string, string[], Partial<RetryJob>, string]>([
   ['the step to start from', ['load'], { part: 1 }, 'both run again and be marked'],
 ])('the refusal to mark %s says why', async (_, names, fields, text) => {
   await expect((await failedAtLoad()).mark(names, fields)).rejects.toThrow(text);
-});
-
-it('marks are refused below feature level 14', async () => {
-  await expect((await failedAtLoad()).mark(['load'], {}, 13)).rejects.toThrow('featureLevelTooLow');
 });
 
 it('a repeated request changes nothing, but one with a further step marks that step', async () => {

@@ -1,4 +1,4 @@
-import { MAX_FEATURE_LEVEL, NESTED_WORKFLOWS_LEVEL } from '@synod/jobs';
+import { MAX_FEATURE_LEVEL, MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { JobSpec, Step } from '@synod/jobs';
 import { aSpec } from '../../testing/basics.spec-support.js';
 import { aNestedStep, aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
@@ -41,7 +41,7 @@ class Deployment extends TestParent {
     const job = await this.job();
     const jobId = from === undefined ? this.jobId : `${this.jobId}.${from}`;
     const modules = { findJob: this.findJob, readPoint: () => Promise.resolve() };
-    const asked = await retryOfChild(modules, { type: 'retryJob', jobId, ifRevision: undefined }, this.machine);
+    const asked = await retryOfChild(modules, { type: 'retryJob', jobId, ifRevision: undefined });
     const wanted = correctedRetry(job, asked, definition(this.steps, target));
     const options = { alsoFrom: [], keepResults: true, dryRun: false, featureLevel: this.machine.featureLevel };
     const { command, plan } = await planRetry(job, wanted, options);
@@ -105,7 +105,7 @@ describe.each<[string, Step, readonly string[]]>([
   });
 
   it('a cluster at level 18 refuses a retry with another parameter, unless it starts the nested step again', async () => {
-    const run = await failedDeployment(NESTED_WORKFLOWS_LEVEL);
+    const run = await failedDeployment(MIN_SERVING_LEVEL);
     await expect(run.retry('prod')).rejects.toThrow('Add --from gate');
     await run.retry('prod', 'gate');
     expect(await run.statesOf(`${workflows[0]}.build`)).toEqual(['ready']);

@@ -55,8 +55,8 @@ class Run extends TestParent {
     const jobId = from === undefined ? this.jobId : `${this.jobId}.${from}`;
     const modules = { findJob: this.findJob, readPoint: () => Promise.resolve() };
     const asked = { type: 'retryJob', jobId, ifRevision: undefined, ...fields } as const;
-    const located = locateSteps(job, await retryOfChild(modules, asked, this.machine), { alsoFrom, markSucceeded });
-    const marking = withMarks(job, located.command, located.markSucceeded, MAX_FEATURE_LEVEL);
+    const located = locateSteps(job, await retryOfChild(modules, asked), { alsoFrom, markSucceeded });
+    const marking = withMarks(job, located.command, located.markSucceeded);
     const wanted = corrected ? correctedRetry(job, marking, definition(corrected)) : marking;
     const options = { alsoFrom: located.alsoFrom, keepResults: false, dryRun: false, featureLevel: MAX_FEATURE_LEVEL };
     const { command, plan } = await planRetry(job, wanted, options);

@@ -12,7 +12,7 @@ class Run extends TestParent {
   readonly lookUp = { findJob: this.findJob, readPoint: () => Promise.resolve() };
 
   retryOf(jobId: string, ifRevision?: number): Promise<RetryJob> {
-    return retryOfChild(this.lookUp, { type: 'retryJob', jobId, ifRevision }, this.machine);
+    return retryOfChild(this.lookUp, { type: 'retryJob', jobId, ifRevision });
   }
 
   async retry(jobId = this.jobId): Promise<void> {

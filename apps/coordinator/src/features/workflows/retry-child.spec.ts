@@ -12,10 +12,10 @@ it.each([
   const modules = { findJob: parent.findJob, readPoint: () => Promise.resolve() };
   const command = { type: 'retryJob', jobId: `${parent.jobId}.${name}`, ifRevision: undefined } as const;
   await parent.run(name, { outcome: 'failed' });
-  await expect(retryOfChild(modules, command, parent.machine)).rejects.toMatchObject({
+  await expect(retryOfChild(modules, command)).rejects.toMatchObject({
     message: expect.stringContaining(`synod job wait ${parent.jobId}`) as string,
     facts: { reason: 'JOB_STATE_UNFIT', metadata: { jobId: parent.jobId, state: 'running' } },
   });
   await parent.run(other);
-  await expect(retryOfChild(modules, command, parent.machine)).resolves.toMatchObject({ jobId: parent.jobId, part: 0 });
+  await expect(retryOfChild(modules, command)).resolves.toMatchObject({ jobId: parent.jobId, part: 0 });
 });

@@ -28,9 +28,8 @@ class Run extends TestParent {
   constructor(
     private readonly steps: readonly Step[],
     values: Values,
-    private readonly level = MAX_FEATURE_LEVEL,
   ) {
-    super(definition(steps, values), level);
+    super(definition(steps, values));
   }
 
   signal(part: number, rejected = false): void {
@@ -39,7 +38,8 @@ class Run extends TestParent {
 
   async retry(values: Values, more: Partial<PlanOptions & RetryJob & { steps: readonly Step[] }> = {}) {
     const { steps = this.steps, alsoFrom = [], keepResults = false, ...selection } = more;
-    const { jobId, level: featureLevel } = this;
+    const { jobId } = this;
+    const { featureLevel } = this.machine;
     const job = await this.job();
     const corrected = definition(steps, values);
     const wanted = { type: 'retryJob', jobId, ifRevision: job.revision, corrected, ...selection } as const;
@@ -136,14 +136,6 @@ describe('an approval', () => {
     expect(await run.states('approve', 'publish')).toBe('signal waiting');
   });
 
-  it('needs --from below feature level 13', async () => {
-    const run = new Run(publishing(IF_LIVE), TEST, 12);
-    await run.run('publish', FAILED);
-    await expect(run.retry(LIVE)).rejects.toThrow('Add --from approve to');
-    await run.retry(LIVE, { part: 0 });
-    expect(await run.states('approve')).toBe('signal');
-  });
-
   it('that a result skipped needs --from the step with that result', async () => {
     const approve = aStep('approve', ['judge'], { ...asking(), when: 'judge == risky' });
     const run = new Run([aStep('judge', [], running('./judge')), approve, aStep('publish', ['approve'])], TEST);
@@ -206,8 +198,8 @@ describe('a list', () => {
   const OTHER_NAMES = { names: '["b", "a"]' };
   const FROM_PARAMETER = { forEach: 'params.names' };
 
-  async function partlyFailed(send: Partial<Step> = FROM_PARAMETER, level?: number): Promise<Run> {
-    const run = new Run([aStep('send', [], send)], NAMES, level);
+  async function partlyFailed(send: Partial<Step> = FROM_PARAMETER): Promise<Run> {
+    const run = new Run([aStep('send', [], send)], NAMES);
     await run.run('send.0');
     await run.run('send.1', FAILED);
     return run;
@@ -227,8 +219,8 @@ describe('a list', () => {
     await expect(run.retry(NAMES, { steps })).rejects.toThrow('Add --from send to');
   });
 
-  it.each([12, MAX_FEATURE_LEVEL])('runs all of its new items with --from, at level %i', async (level) => {
-    const run = await partlyFailed(FROM_PARAMETER, level);
+  it('runs all of its new items with --from', async () => {
+    const run = await partlyFailed();
     await run.retry(OTHER_NAMES, { part: 0 });
     expect(await run.states('send.0', 'send.1')).toBe('ready ready');
   });

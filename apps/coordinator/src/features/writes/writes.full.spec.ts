@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { WRITE_IDENTITIES_LEVEL } from '@synod/jobs';
 import type { JobsStateMachine } from '@synod/jobs';
 import { HttpBench } from '../../testing/http.spec-support.js';
 import type { Answer } from '../../testing/http.spec-support.js';
@@ -270,16 +269,4 @@ it.each([
 ])('a write with a missing or invalid %s is refused, and the error names the header', async (header, headers) => {
   const { status, text } = await bench.post('/v1/queues/invalid:pause', {}, headers);
   expect([status, text]).toEqual([400, expect.stringContaining(header)]);
-});
-
-it('a cluster below feature level 18 gives no stamp, and refuses a write that has one', async () => {
-  const older = await HttpBench.start(WRITE_IDENTITIES_LEVEL - 1);
-  try {
-    expect((await older.get('/v1/cluster/stamp')).json).toEqual({ stamp: '0' });
-    const headers = { 'synod-write-id': randomUUID(), 'synod-write-stamp': '1' };
-    expect((await older.post('/v1/queues/mail:pause', {}, headers)).json).toMatchObject({ code: 'WRITE_EXPIRED' });
-    expect((await older.post('/v1/jobs', JOB, headers)).json).toMatchObject({ code: 'WRITE_EXPIRED' });
-  } finally {
-    await older.stop();
-  }
 });

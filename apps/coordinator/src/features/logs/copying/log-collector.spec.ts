@@ -1,3 +1,4 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { AttemptEnd, JobSpec } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
@@ -152,7 +153,7 @@ describe('log collector', () => {
 
   it('by default, does not copy a check that said "not yet", however long it was', () => {
     const bench = new Bench();
-    bench.state.apply({ type: 'setFeatureLevel', level: 13 });
+    bench.state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     const jobId = bench.start({ task: COMMAND, poll: { everyMs: 1_000, timeoutMs: 86_400_000, notYet: [] } });
     bench.collector.applied(bench.report(jobId, anEnd({ ...LARGE, ...FAILED, exitCode: 1 }), 1 + LONG_ATTEMPT_MS));
     expect(bench.state.machine.job(jobId)?.waitReason).toBe('snooze');

@@ -1,3 +1,4 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { UnaryHandler } from '@synod/rpc';
 import type { WireListScheduleDaysRequest, WireListScheduleDaysResponseInput } from '@synod/wire';
 import { aCall, march, TestPipelines, waitingFor } from '../../../testing/pipelines.spec-support.js';
@@ -96,12 +97,13 @@ describe('the days of a schedule', () => {
     expect(await days('s', '2026-02-20', '2026-03-10')).toMatchObject([{ date: '2026-03-01', states: 'r' }]);
   });
 
-  it('below feature level 14, the times of a day come from the kept runs', async () => {
+  it('the times of a day that ran below feature level 14 come from the kept runs', async () => {
     cluster = new TestPipelines(13);
     await cluster.define('s', FOUR_A_DAY);
     cluster.pauseAt(march(3));
     cluster.run('s', march(1, 0), 'failed');
     cluster.run('s', march(1, 6), 'succeeded');
+    cluster.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     expect(await lettersOf('s', 1, 2)).toBe('fsmm mmmm');
     cluster.dropHistory();
     expect(await lettersOf('s', 1, 2)).toBe('uuuu uuuu');

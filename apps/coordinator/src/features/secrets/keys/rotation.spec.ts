@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NAMED_SECRETS_LEVEL } from '@synod/jobs';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply } from '@synod/jobs';
 import { aComponent, TestState } from '../../../testing/basics.spec-support.js';
 import { Keyring } from '../keyring.js';
@@ -29,7 +29,7 @@ class Scene {
   });
 
   constructor() {
-    this.state.apply({ type: 'setFeatureLevel', level: NAMED_SECRETS_LEVEL });
+    this.state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
     this.set('a', 'first');
     this.set('b', 'second');
   }
