@@ -648,10 +648,7 @@ export interface Dependents {
   readonly runs: readonly DependentRun[];
   /** True if there were too many runs to search or to return. */
   readonly incomplete: boolean;
-  /**
-   * How many runs become outdated if the days run again, directly or not. Unset if there are none, and below
-   * feature level 14.
-   */
+  /** How many runs become outdated if the days run again, directly or not. Unset if there are none. */
   readonly downstreamRuns?: number | undefined;
   /** How many further schedules wait for this schedule, which the caller may not read. Unset if there are none. */
   readonly hiddenSchedules: number | undefined;

@@ -104,11 +104,11 @@ export type DstRule = 'cron' | 'skip' | 'once' | 'both';
  * - `keep`: The job stays as it is, and the submission is dropped.
  * - `replace`: The job keeps its id and gets the submission's spec. Its delay starts again.
  * - `drop`: Like `keep`, but the submission is also dropped while the key's job has started, unless that job is
- * being cancelled. Needs feature level 13.
+ * being cancelled.
  * - `allow`: The submission always adds a job, whose key serves only to find it. That job neither waits for the
- * key nor holds it. Needs feature level 16.
+ * key nor holds it.
  * - `cancel`: Like `replace`, and the key's started job is cancelled. The new job starts after that job has
- * stopped and cleaned up. Refused if the key is reserved, or a consumer holds it. Needs feature level 17.
+ * stopped and cleaned up. Refused if the key is reserved, or a consumer holds it.
  */
 export type DuplicatePolicy = 'keep' | 'replace' | 'drop' | 'allow' | 'cancel';
 
@@ -185,7 +185,7 @@ export type MemberRole = 'follower' | 'candidate' | 'leader' | 'unreachable';
  * they have stopped.
  * - `allowAll`: The new job starts even if earlier jobs of the schedule are still running.
  * - `skipIfPending`: If the schedule's latest unfinished job has never started, no new job is submitted.
- * Otherwise the new job starts beside the others. Needs feature level 17.
+ * Otherwise the new job starts beside the others.
  */
 export type OverlapPolicy =
   | 'skip'
@@ -284,7 +284,7 @@ export type SsoUsers = 'people' | 'programs';
  * - `operator`: May do what a submitter may, and also configure queues, drain workers, transfer leadership and
  * read the audit log.
  * - `admin`: May do everything, including managing tokens, members and backups.
- * - `runner`: May read, and also trigger schedules as they are defined. Needs feature level 10.
+ * - `runner`: May read, and also trigger schedules as they are defined.
  */
 export type TokenRole = 'reader' | 'submitter' | 'worker' | 'operator' | 'admin' | 'runner';
 
@@ -302,7 +302,7 @@ export type WebhookSkipAnswer = 'acknowledge' | 'refuse';
  * - `github`: The header `X-Hub-Signature-256` holds an HMAC-SHA256 of the body, as GitHub sends it.
  * - `standard`: The request is signed as the Standard Webhooks specification says, in `webhook-*` or `svix-*`
  * headers.
- * - `stripe`: The header `Stripe-Signature` holds Stripe's signature. Needs feature level 13.
+ * - `stripe`: The header `Stripe-Signature` holds Stripe's signature.
  */
 export type WebhookVerification = 'token' | 'github' | 'standard' | 'stripe';
 
@@ -447,26 +447,24 @@ export interface ExecTaskSpec {
   /**
    * The text of a script to run in place of `command`, of less than 128 KiB. It gets `args` as its arguments. If
    * it begins with `#!`, that line names its interpreter. Otherwise `/bin/sh -e` runs it, which stops at the
-   * first command that fails. The job waits for an agent that supports scripts. Needs feature level 10.
+   * first command that fails. The job waits for an agent that supports scripts.
    */
   readonly script?: string;
   /**
    * Bundles that are unpacked into the attempt's working directory, in this order: a later bundle's file replaces
    * an earlier one's. At most 16, and not together with `cwd`. The job waits for an agent that supports files.
-   * Needs feature level 10.
    */
   readonly files?: readonly Bundle[];
   /**
    * Files that the agent downloads into the attempt's working directory after it has unpacked `files`. At most
-   * 32, and not together with `cwd`. The job waits for an agent that supports this. Needs feature level 10.
+   * 32, and not together with `cwd`. The job waits for an agent that supports this.
    */
   readonly fetch?: readonly RemoteFile[];
   /**
    * The container image to run in, such as `python:3.13-slim`. `command` or `script` replaces the image's
    * entrypoint. Without either, the entrypoint runs with `args`, or with the image's own arguments if `args` is
    * empty. `cwd` is then a path in the container. The value `none` means no container, also for a step whose
-   * workflow has an image. The job waits for an agent that was started with `--containers`. Needs feature level
-   * 10.
+   * workflow has an image. The job waits for an agent that was started with `--containers`.
    */
   readonly image?: string;
   /** When the agent pulls `image`. Defaults to `missing`. */
@@ -478,12 +476,12 @@ export interface ExecTaskSpec {
   /**
    * The files and directories that the command creates, relative to its working directory. At most 32, and 5 GiB
    * together. They are stored when the command succeeds, and a missing one fails the attempt. The steps that need
-   * this step find them in `$SYNOD_INPUTS/`step`. Needs a value store and feature level 14.
+   * this step find them in `$SYNOD_INPUTS/`step`. Needs a value store.
    */
   readonly outputs?: readonly string[];
   /**
    * The name of the operator's template for the command's Kubernetes pod. It needs `image`, and must be granted
-   * to the job's queue. Such a job runs only in a pod. Needs feature level 16.
+   * to the job's queue. Such a job runs only in a pod.
    */
   readonly podTemplate?: string;
 }
@@ -528,7 +526,6 @@ export interface HttpTaskSpec {
    * How many times a response with status 429 and a Retry-After header may snooze the job, up to 10,000. The job
    * then waits as long as the header says, from 1 second to 24 hours, without using up a try. By default (0), and
    * beyond this number, such a response fails the attempt. The job waits for an agent that supports snoozing.
-   * Needs feature level 11.
    */
   readonly maxSnoozes?: number;
 }
@@ -692,8 +689,7 @@ export interface JobOptions {
   readonly waitForWorker?: boolean;
   /**
    * The job's parameters, at most 64. Its steps, array tasks and `onFailure` job get the same values, and declare
-   * none. A schedule declares its parameters beside its job. Responses show only names and types. Needs feature
-   * level 10.
+   * none. A schedule declares its parameters beside its job. Responses show only names and types.
    */
   readonly params?: readonly Parameter[];
   /**
@@ -704,7 +700,7 @@ export interface JobOptions {
   /**
    * Among a queue's unfinished jobs with this key, at most one has started and at most one has not. A submission
    * is a duplicate if the key has a job that has not started, and is answered with that job's id. At most 256
-   * characters. Not for steps, `onFailure` jobs or schedules. Needs feature level 11.
+   * characters. Not for steps, `onFailure` jobs or schedules.
    */
   readonly uniqueKey?: string;
   /**
@@ -721,39 +717,32 @@ export interface JobOptions {
    * Reserves the unique key from the submission until this many milliseconds after the job's end, however it
    * ends. Meanwhile every submission with the key is a duplicate of this job, and no message starts another job.
    * Deleting the job frees the key. At most 366 days. By default (0), the key is free once the job has ended.
-   * Needs feature level 16.
    */
   readonly uniqueForMs?: number;
   /**
    * Declares that the job handles the messages for its unique key. If it succeeds with some of them unread, they
-   * go to the key's next job, which is created if necessary. Not together with `uniqueForMs`. Needs feature level
-   * 16.
+   * go to the key's next job, which is created if necessary. Not together with `uniqueForMs`.
    */
   readonly consumer?: boolean;
   /**
    * A name of your own for this job or step, at most 256 characters. It is reserved as a unique key of the job's
    * queue, from the submission until the job is removed, so it needs `keep`. A job with a taken alias is a
-   * duplicate, and a workflow with one is refused. A listing by queue and `uniqueKey` finds the job by it. Needs
-   * feature level 17.
+   * duplicate, and a workflow with one is refused. A listing by queue and `uniqueKey` finds the job by it.
    */
   readonly alias?: string;
   /**
    * Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls by
-   * itself. Needs feature level 13.
+   * itself.
    */
   readonly poll?: PollPolicy;
   /**
    * How long a handler with durable steps may clean up after its job is cancelled, in milliseconds. Its current
    * step or wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
-   * default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From level 15,
-   * the job also cleans up before it fails for a cause that its handler can't catch, such as a timeout or a
-   * crash.
+   * default (0), a cancelled job doesn't run again. Only for handler jobs. The job also cleans up before it fails
+   * for a cause that its handler can't catch, such as a timeout or a crash.
    */
   readonly cleanUpTimeoutMs?: number;
-  /**
-   * How long the job is kept after its end, and how many finished jobs its queue then keeps. Needs feature level
-   * 16.
-   */
+  /** How long the job is kept after its end, and how many finished jobs its queue then keeps. */
   readonly keep?: KeepPolicy;
 }
 
@@ -959,24 +948,23 @@ export interface QueueSettings {
   /**
    * How long a job is kept after it has succeeded, in milliseconds, at most 366 days. With 0, it is kept only for
    * the 30 seconds in which a waiting caller fetches its result. If unset, the limits of the job history apply.
-   * Needs feature level 13.
    */
   readonly keepSucceededMs?: number | undefined;
   /**
    * How long a job is kept after it has failed, expired or been cancelled, in milliseconds, at most 366 days. It
-   * also applies to dead letters. If unset, the limits of the job history apply. Needs feature level 13.
+   * also applies to dead letters. If unset, the limits of the job history apply.
    */
   readonly keepFailedMs?: number | undefined;
-  /** How many succeeded jobs the queue keeps, of those that end while this is set. Needs feature level 16. */
+  /** How many succeeded jobs the queue keeps, of those that end while this is set. */
   readonly keepSucceededJobs?: number | undefined;
   /**
    * How many failed or expired jobs the queue keeps, of those that end while this is set. It keeps as many
-   * cancelled jobs besides. Needs feature level 16.
+   * cancelled jobs besides.
    */
   readonly keepFailedJobs?: number | undefined;
   /**
    * The rate limit that applies while `rate` is unset. A program can keep its own limit here, and change or
-   * remove it without touching an operator's. Needs feature level 16.
+   * remove it without touching an operator's.
    */
   readonly defaultRate?: RateLimit | undefined;
 }
@@ -997,7 +985,7 @@ export interface RateLimit {
   readonly burst?: number;
   /**
    * If true, a period begins with its first start, and all tokens come back together at its end. Not together
-   * with another `burst` than `tokens`. Needs feature level 16.
+   * with another `burst` than `tokens`.
    */
   readonly fixedWindow?: boolean;
 }
@@ -1112,7 +1100,7 @@ export interface SsoProvider {
   readonly inCluster?: boolean;
   /**
    * Who signs in with the provider. If unset, it serves both, and a person can present an ID token as a program
-   * would. Needs feature level 17.
+   * would.
    */
   readonly for?: SsoUsers;
 }
@@ -1156,16 +1144,15 @@ export interface StepSpec {
   /** The step's name: up to 64 letters, digits, "_" and "-". */
   readonly name: string;
   /**
-   * The job that the step runs. It must not have `onFailure`. From feature level 18 it may be a workflow, which
-   * may contain one more level. If such a step has items, 32 of them run at once unless its `array` sets
-   * `maxRunning`.
+   * The job that the step runs. It must not have `onFailure`. It may be a workflow, which may contain one more
+   * level. If such a step has items, 32 of them run at once unless its `array` sets `maxRunning`.
    */
   readonly job: JobSpec;
   /**
    * The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`, `ran`,
    * `failed`, `finished` or `watched`. `ran` differs from `succeeded` in one case: if the named step was skipped,
    * this step is skipped too. `watched` differs in another: if the named step fails, this step starts at once,
-   * whatever its other needs are. `watched` needs feature level 16.
+   * whatever its other needs are.
    */
   readonly needs?: Readonly<Record<string, NeededEnd>>;
   /**
@@ -1183,12 +1170,12 @@ export interface StepSpec {
   readonly items?: readonly string[];
   /**
    * If true, the step also runs after the workflow was cancelled or timed out. Its `needs` still apply, so use
-   * `finished` for the steps that it cleans up after. Needs feature level 10.
+   * `finished` for the steps that it cleans up after.
    */
   readonly always?: boolean;
   /**
    * If true, the workflow goes on and can succeed although this step fails. In a step with `forEach`, `items`,
-   * `array` or `broadcast`, this applies to each item, up to the array's `maxFailed`. Needs feature level 13.
+   * `array` or `broadcast`, this applies to each item, up to the array's `maxFailed`.
    */
   readonly allowFailure?: boolean;
 }
@@ -1247,14 +1234,14 @@ export interface WebhookSpec {
   readonly keyGraceMs?: number;
   /**
    * How a delivery is answered that a pause or the overlap policy skips. By default, GitLab's deliveries are
-   * acknowledged, and others are refused. Needs feature level 13.
+   * acknowledged, and others are refused.
    */
   readonly onSkip?: WebhookSkipAnswer;
 }
 
 /**
  * A workflow step that runs nothing, and waits for a signal such as an approval, or for the run of a schedule.
- * It holds no worker, and counts against no limit of its queue. Needs feature level 10.
+ * It holds no worker, and counts against no limit of its queue.
  */
 export interface WaitTaskSpec {
   /** The question to show to the person who gives the signal. At most 1,000 characters. */
@@ -1266,8 +1253,7 @@ export interface WaitTaskSpec {
   readonly timeoutMs?: number;
   /**
    * If set, the step waits until this schedule's runs for the same date have succeeded, and a signal overrides
-   * the wait. Only for the workflow of a schedule. The awaited schedule may run up to 100 times a day. Needs
-   * feature level 13, and 14 if it runs more than once a day.
+   * the wait. Only for the workflow of a schedule. The awaited schedule may run up to 100 times a day.
    */
   readonly schedule?: string;
   /**
@@ -1277,7 +1263,7 @@ export interface WaitTaskSpec {
   readonly daysBefore?: number;
   /**
    * If set, the step waits for all days from `daysBefore` through this many days earlier. It must be greater than
-   * `daysBefore`, and at most 366. Needs feature level 14.
+   * `daysBefore`, and at most 366.
    */
   readonly throughDaysBefore?: number;
 }
@@ -1311,25 +1297,21 @@ export interface WorkflowTaskSpec {
   readonly secretEnv?: readonly string[];
   /**
    * Bundles for every step that runs a command, and for the workflow's `onFailure` job. A step's own bundles are
-   * unpacked after these. They are copied into the steps at submission. Needs feature level 10.
+   * unpacked after these. They are copied into the steps at submission.
    */
   readonly files?: readonly Bundle[];
   /**
    * The container image of every step that runs a command and sets none. It is copied into the steps at
-   * submission. Needs feature level 10.
+   * submission.
    */
   readonly image?: string;
   /**
    * Only for a workflow that is a step. Maps the name of one of its parameters to the path that gives the value:
    * `item.name` reads the step's item, `params.region` a parameter of the parent, and `extract.files` an earlier
-   * step's result. The job's `params` declare the parameters, and its `paramValues` give constants. Needs feature
-   * level 18.
+   * step's result. The job's `params` declare the parameters, and its `paramValues` give constants.
    */
   readonly paramPaths?: Readonly<Record<string, string>>;
-  /**
-   * Only for a workflow that is a step. The name of the inner step whose result and outputs it returns. Needs
-   * feature level 18.
-   */
+  /** Only for a workflow that is a step. The name of the inner step whose result and outputs it returns. */
   readonly result?: string;
 }
 

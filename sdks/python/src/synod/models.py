@@ -104,12 +104,11 @@ DuplicatePolicy: TypeAlias = Literal["keep", "replace", "drop", "allow", "cancel
 - `keep`: The job stays as it is, and the submission is dropped.
 - `replace`: The job keeps its id and gets the submission's spec. Its delay starts again.
 - `drop`: Like KEEP, but the submission is also dropped while the key's job has started, unless that
-job is being cancelled. Needs feature level 13.
+job is being cancelled.
 - `allow`: The submission always adds a job, whose key serves only to find it. That job neither waits
-for the key nor holds it. Needs feature level 16.
+for the key nor holds it.
 - `cancel`: Like REPLACE, and the key's started job is cancelled. The new job starts after that job
-has stopped and cleaned up. Refused if the key is reserved, or a consumer holds it. Needs feature
-level 17."""
+has stopped and cleaned up. Refused if the key is reserved, or a consumer holds it."""
 
 
 JobState: TypeAlias = Literal["waiting", "ready", "assigned", "running", "succeeded", "failed", "cancelled", "expired"]
@@ -152,7 +151,7 @@ stopped.
 starts once they have stopped.
 - `allowAll`: The new job starts even if earlier jobs of the schedule are still running.
 - `skipIfPending`: If the schedule's latest unfinished job has never started, no new job is
-submitted. Otherwise the new job starts beside the others. Needs feature level 17."""
+submitted. Otherwise the new job starts beside the others."""
 
 
 CatchUpPolicy: TypeAlias = Literal["none", "latest", "all", "window"]
@@ -171,7 +170,7 @@ WebhookVerification: TypeAlias = Literal["token", "github", "standard", "stripe"
 - `github`: The header `X-Hub-Signature-256` holds an HMAC-SHA256 of the body, as GitHub sends it.
 - `standard`: The request is signed as the Standard Webhooks specification says, in `webhook-*` or
 `svix-*` headers.
-- `stripe`: The header `Stripe-Signature` holds Stripe's signature. Needs feature level 13."""
+- `stripe`: The header `Stripe-Signature` holds Stripe's signature."""
 
 
 WebhookSkipAnswer: TypeAlias = Literal["acknowledge", "refuse"]
@@ -196,7 +195,7 @@ TokenRole: TypeAlias = Literal["reader", "submitter", "worker", "operator", "adm
 - `operator`: May do what a submitter may, and also configure queues, drain workers, transfer
 leadership and read the audit log.
 - `admin`: May do everything, including managing tokens, members and backups.
-- `runner`: May read, and also trigger schedules as they are defined. Needs feature level 10."""
+- `runner`: May read, and also trigger schedules as they are defined."""
 
 
 SsoUsers: TypeAlias = Literal["people", "programs"]
@@ -398,15 +397,14 @@ class JobSpec(TypedDict, total=False):
     could run it."""
     params: Sequence[Parameter]
     """The job's parameters, at most 64. Its steps, array tasks and on_failure job get the same values, and
-    declare none. A schedule declares its parameters beside its job. Responses show only names and types.
-    Needs feature level 10."""
+    declare none. A schedule declares its parameters beside its job. Responses show only names and types."""
     param_values: Mapping[str, ParameterValue]
     """The values of the parameters, by name: at most 16 KiB each, and 64 KiB together. Responses include
     the defaults."""
     unique_key: str
     """Among a queue's unfinished jobs with this key, at most one has started and at most one has not. A
     submission is a duplicate if the key has a job that has not started, and is answered with that job's
-    id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
+    id. At most 256 characters. Not for steps, on_failure jobs or schedules."""
     on_duplicate: DuplicatePolicy
     """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
     With DROP, it is also a duplicate of a job that has started. With CANCEL, the newest job wins."""
@@ -417,28 +415,25 @@ class JobSpec(TypedDict, total=False):
     """Reserves the unique key from the submission until this many milliseconds after the job's end, however
     it ends. Meanwhile every submission with the key is a duplicate of this job, and no message starts
     another job. Deleting the job frees the key. At most 366 days. By default (0), the key is free once
-    the job has ended. Needs feature level 16."""
+    the job has ended."""
     consumer: bool
     """Declares that the job handles the messages for its unique key. If it succeeds with some of them
-    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
-    Needs feature level 16."""
+    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`."""
     alias: str
     """A name of your own for this job or step, at most 256 characters. It is reserved as a unique key of
     the job's queue, from the submission until the job is removed, so it needs `keep`. A job with a taken
     alias is a duplicate, and a workflow with one is refused. A listing by queue and unique_key finds the
-    job by it. Needs feature level 17."""
+    job by it."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
-    by itself. Needs feature level 13."""
+    by itself."""
     clean_up_timeout: dt.timedelta
     """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
     wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
-    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
-    level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
-    timeout or a crash."""
+    default (0), a cancelled job doesn't run again. Only for handler jobs. The job also cleans up before
+    it fails for a cause that its handler can't catch, such as a timeout or a crash."""
     keep: KeepPolicy
-    """How long the job is kept after its end, and how many finished jobs its queue then keeps. Needs
-    feature level 16."""
+    """How long the job is kept after its end, and how many finished jobs its queue then keeps."""
 
 
 class ExecTask(TypedDict, total=False):
@@ -472,22 +467,19 @@ class ExecTask(TypedDict, total=False):
     script: str
     """The text of a script to run in place of `command`, of less than 128 KiB. It gets `args` as its
     arguments. If it begins with `#!`, that line names its interpreter. Otherwise `/bin/sh -e` runs it,
-    which stops at the first command that fails. The job waits for an agent that supports scripts. Needs
-    feature level 10."""
+    which stops at the first command that fails. The job waits for an agent that supports scripts."""
     files: Sequence[Bundle]
     """Bundles that are unpacked into the attempt's working directory, in this order: a later bundle's file
     replaces an earlier one's. At most 16, and not together with `cwd`. The job waits for an agent that
-    supports files. Needs feature level 10."""
+    supports files."""
     fetch: Sequence[RemoteFile]
     """Files that the agent downloads into the attempt's working directory after it has unpacked `files`. At
-    most 32, and not together with `cwd`. The job waits for an agent that supports this. Needs feature
-    level 10."""
+    most 32, and not together with `cwd`. The job waits for an agent that supports this."""
     image: str
     """The container image to run in, such as `python:3.13-slim`. `command` or `script` replaces the image's
     entrypoint. Without either, the entrypoint runs with `args`, or with the image's own arguments if
     `args` is empty. `cwd` is then a path in the container. The value `none` means no container, also for
-    a step whose workflow has an image. The job waits for an agent that was started with `--containers`.
-    Needs feature level 10."""
+    a step whose workflow has an image. The job waits for an agent that was started with `--containers`."""
     pull: PullPolicy
     """When the agent pulls `image`. Defaults to MISSING."""
     mounts: Sequence[Mount]
@@ -498,11 +490,10 @@ class ExecTask(TypedDict, total=False):
     outputs: Sequence[str]
     """The files and directories that the command creates, relative to its working directory. At most 32,
     and 5 GiB together. They are stored when the command succeeds, and a missing one fails the attempt.
-    The steps that need this step find them in `$SYNOD_INPUTS/STEP`. Needs a value store and feature
-    level 14."""
+    The steps that need this step find them in `$SYNOD_INPUTS/STEP`. Needs a value store."""
     pod_template: str
     """The name of the operator's template for the command's Kubernetes pod. It needs `image`, and must be
-    granted to the job's queue. Such a job runs only in a pod. Needs feature level 16."""
+    granted to the job's queue. Such a job runs only in a pod."""
 
 
 class ExecLimits(TypedDict, total=False):
@@ -580,8 +571,7 @@ class HandlerTask(TypedDict, total=False):
     secret_payload: bool
     """Marks `payload` as secret. Anyone who reads the job sees `[synod:secret]` instead."""
     payload_ref: ValueRef
-    """A payload of up to 64 MiB that the caller has uploaded, in place of `payload`. It can't be secret.
-    Needs feature level 14."""
+    """A payload of up to 64 MiB that the caller has uploaded, in place of `payload`. It can't be secret."""
 
 
 class ValueRef(TypedDict, total=False):
@@ -627,7 +617,7 @@ class HttpTask(TypedDict, total=False):
     """How many times a response with status 429 and a Retry-After header may snooze the job, up to 10,000.
     The job then waits as long as the header says, from 1 second to 24 hours, without using up a try. By
     default (0), and beyond this number, such a response fails the attempt. The job waits for an agent
-    that supports snoozing. Needs feature level 11."""
+    that supports snoozing."""
 
 
 class StatusRange(TypedDict, total=False):
@@ -660,19 +650,17 @@ class WorkflowTask(TypedDict, total=False):
     secret too."""
     files: Sequence[Bundle]
     """Bundles for every step that runs a command, and for the workflow's on_failure job. A step's own
-    bundles are unpacked after these. They are copied into the steps at submission. Needs feature level
-    10."""
+    bundles are unpacked after these. They are copied into the steps at submission."""
     image: str
     """The container image of every step that runs a command and sets none. It is copied into the steps at
-    submission. Needs feature level 10."""
+    submission."""
     param_paths: Mapping[str, str]
     """Only for a workflow that is a step. Maps the name of one of its parameters to the path that gives the
     value: `item.name` reads the step's item, `params.region` a parameter of the parent, and
     `extract.files` an earlier step's result. The job's `params` declare the parameters, and its
-    param_values give constants. Needs feature level 18."""
+    param_values give constants."""
     result: str
-    """Only for a workflow that is a step. The name of the inner step whose result and outputs it returns.
-    Needs feature level 18."""
+    """Only for a workflow that is a step. The name of the inner step whose result and outputs it returns."""
 
 
 class Step(TypedDict, total=False):
@@ -681,14 +669,13 @@ class Step(TypedDict, total=False):
     name: str
     """The step's name: up to 64 letters, digits, "_" and "-"."""
     job: JobSpec | HasSpec
-    """The job that the step runs. It must not have on_failure. From feature level 18 it may be a workflow,
-    which may contain one more level. If such a step has items, 32 of them run at once unless its `array`
-    sets max_running."""
+    """The job that the step runs. It must not have on_failure. It may be a workflow, which may contain one
+    more level. If such a step has items, 32 of them run at once unless its `array` sets max_running."""
     needs: Mapping[str, str]
     """The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`,
     `ran`, `failed`, `finished` or `watched`. `ran` differs from `succeeded` in one case: if the named
     step was skipped, this step is skipped too. `watched` differs in another: if the named step fails,
-    this step starts at once, whatever its other needs are. `watched` needs feature level 16."""
+    this step starts at once, whatever its other needs are."""
     when: str
     """A condition on an earlier step's result. It is a comparison, such as `extract.rows > 0`, where
     `extract` is a step's name. Comparisons can be combined with `and`, `or`, `not` and parentheses. This
@@ -700,16 +687,15 @@ class Step(TypedDict, total=False):
     """A fixed list of at most 10,000 items. The job runs once for each item."""
     always: bool
     """If true, the step also runs after the workflow was cancelled or timed out. Its `needs` still apply,
-    so use `finished` for the steps that it cleans up after. Needs feature level 10."""
+    so use `finished` for the steps that it cleans up after."""
     allow_failure: bool
     """If true, the workflow goes on and can succeed although this step fails. In a step with for_each,
-    `items`, `array` or `broadcast`, this applies to each item, up to the array's max_failed. Needs
-    feature level 13."""
+    `items`, `array` or `broadcast`, this applies to each item, up to the array's max_failed."""
 
 
 class WaitTask(TypedDict, total=False):
     """A workflow step that runs nothing, and waits for a signal such as an approval, or for the run of a
-    schedule. It holds no worker, and counts against no limit of its queue. Needs feature level 10."""
+    schedule. It holds no worker, and counts against no limit of its queue."""
 
     prompt: str
     """The question to show to the person who gives the signal. At most 1,000 characters."""
@@ -719,13 +705,13 @@ class WaitTask(TypedDict, total=False):
     schedule: str
     """If set, the step waits until this schedule's runs for the same date have succeeded, and a signal
     overrides the wait. Only for the workflow of a schedule. The awaited schedule may run up to 100 times
-    a day. Needs feature level 13, and 14 if it runs more than once a day."""
+    a day."""
     days_before: int
     """With `schedule`, the step waits for the run of this many days earlier. At most 366. For the
     workflow's own schedule, it must be at least 1."""
     through_days_before: int
     """If set, the step waits for all days from days_before through this many days earlier. It must be
-    greater than days_before, and at most 366. Needs feature level 14."""
+    greater than days_before, and at most 366."""
 
 
 class PlacementOptions(TypedDict, total=False):
@@ -914,15 +900,14 @@ class JobOptions(TypedDict, total=False):
     could run it."""
     params: Sequence[Parameter]
     """The job's parameters, at most 64. Its steps, array tasks and on_failure job get the same values, and
-    declare none. A schedule declares its parameters beside its job. Responses show only names and types.
-    Needs feature level 10."""
+    declare none. A schedule declares its parameters beside its job. Responses show only names and types."""
     param_values: Mapping[str, ParameterValue]
     """The values of the parameters, by name: at most 16 KiB each, and 64 KiB together. Responses include
     the defaults."""
     unique_key: str
     """Among a queue's unfinished jobs with this key, at most one has started and at most one has not. A
     submission is a duplicate if the key has a job that has not started, and is answered with that job's
-    id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
+    id. At most 256 characters. Not for steps, on_failure jobs or schedules."""
     on_duplicate: DuplicatePolicy
     """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
     With DROP, it is also a duplicate of a job that has started. With CANCEL, the newest job wins."""
@@ -933,28 +918,25 @@ class JobOptions(TypedDict, total=False):
     """Reserves the unique key from the submission until this many milliseconds after the job's end, however
     it ends. Meanwhile every submission with the key is a duplicate of this job, and no message starts
     another job. Deleting the job frees the key. At most 366 days. By default (0), the key is free once
-    the job has ended. Needs feature level 16."""
+    the job has ended."""
     consumer: bool
     """Declares that the job handles the messages for its unique key. If it succeeds with some of them
-    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
-    Needs feature level 16."""
+    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`."""
     alias: str
     """A name of your own for this job or step, at most 256 characters. It is reserved as a unique key of
     the job's queue, from the submission until the job is removed, so it needs `keep`. A job with a taken
     alias is a duplicate, and a workflow with one is refused. A listing by queue and unique_key finds the
-    job by it. Needs feature level 17."""
+    job by it."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
-    by itself. Needs feature level 13."""
+    by itself."""
     clean_up_timeout: dt.timedelta
     """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
     wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
-    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
-    level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
-    timeout or a crash."""
+    default (0), a cancelled job doesn't run again. Only for handler jobs. The job also cleans up before
+    it fails for a cause that its handler can't catch, such as a timeout or a crash."""
     keep: KeepPolicy
-    """How long the job is kept after its end, and how many finished jobs its queue then keeps. Needs
-    feature level 16."""
+    """How long the job is kept after its end, and how many finished jobs its queue then keeps."""
 
 
 class WorkflowOptions(TypedDict, total=False):
@@ -975,19 +957,17 @@ class WorkflowOptions(TypedDict, total=False):
     secret too."""
     files: Sequence[Bundle]
     """Bundles for every step that runs a command, and for the workflow's on_failure job. A step's own
-    bundles are unpacked after these. They are copied into the steps at submission. Needs feature level
-    10."""
+    bundles are unpacked after these. They are copied into the steps at submission."""
     image: str
     """The container image of every step that runs a command and sets none. It is copied into the steps at
-    submission. Needs feature level 10."""
+    submission."""
     param_paths: Mapping[str, str]
     """Only for a workflow that is a step. Maps the name of one of its parameters to the path that gives the
     value: `item.name` reads the step's item, `params.region` a parameter of the parent, and
     `extract.files` an earlier step's result. The job's `params` declare the parameters, and its
-    param_values give constants. Needs feature level 18."""
+    param_values give constants."""
     result: str
-    """Only for a workflow that is a step. The name of the inner step whose result and outputs it returns.
-    Needs feature level 18."""
+    """Only for a workflow that is a step. The name of the inner step whose result and outputs it returns."""
     queue: str
     """The job's queue. Defaults to the queue named `default`."""
     labels: Mapping[str, str]
@@ -1055,15 +1035,14 @@ class WorkflowOptions(TypedDict, total=False):
     could run it."""
     params: Sequence[Parameter]
     """The job's parameters, at most 64. Its steps, array tasks and on_failure job get the same values, and
-    declare none. A schedule declares its parameters beside its job. Responses show only names and types.
-    Needs feature level 10."""
+    declare none. A schedule declares its parameters beside its job. Responses show only names and types."""
     param_values: Mapping[str, ParameterValue]
     """The values of the parameters, by name: at most 16 KiB each, and 64 KiB together. Responses include
     the defaults."""
     unique_key: str
     """Among a queue's unfinished jobs with this key, at most one has started and at most one has not. A
     submission is a duplicate if the key has a job that has not started, and is answered with that job's
-    id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
+    id. At most 256 characters. Not for steps, on_failure jobs or schedules."""
     on_duplicate: DuplicatePolicy
     """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
     With DROP, it is also a duplicate of a job that has started. With CANCEL, the newest job wins."""
@@ -1074,28 +1053,25 @@ class WorkflowOptions(TypedDict, total=False):
     """Reserves the unique key from the submission until this many milliseconds after the job's end, however
     it ends. Meanwhile every submission with the key is a duplicate of this job, and no message starts
     another job. Deleting the job frees the key. At most 366 days. By default (0), the key is free once
-    the job has ended. Needs feature level 16."""
+    the job has ended."""
     consumer: bool
     """Declares that the job handles the messages for its unique key. If it succeeds with some of them
-    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
-    Needs feature level 16."""
+    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`."""
     alias: str
     """A name of your own for this job or step, at most 256 characters. It is reserved as a unique key of
     the job's queue, from the submission until the job is removed, so it needs `keep`. A job with a taken
     alias is a duplicate, and a workflow with one is refused. A listing by queue and unique_key finds the
-    job by it. Needs feature level 17."""
+    job by it."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
-    by itself. Needs feature level 13."""
+    by itself."""
     clean_up_timeout: dt.timedelta
     """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
     wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
-    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
-    level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
-    timeout or a crash."""
+    default (0), a cancelled job doesn't run again. Only for handler jobs. The job also cleans up before
+    it fails for a cause that its handler can't catch, such as a timeout or a crash."""
     keep: KeepPolicy
-    """How long the job is kept after its end, and how many finished jobs its queue then keeps. Needs
-    feature level 16."""
+    """How long the job is kept after its end, and how many finished jobs its queue then keeps."""
 
 
 class JobFilter(TypedDict, total=False):
@@ -1202,9 +1178,8 @@ class CancelOptions(TypedDict, total=False):
     """If not 0, the call fails with ABORTED unless the job has this revision."""
     force: bool
     """If true, a job with `clean_up_timeout` doesn't clean up, or stops doing so, and a running attempt
-    gets no grace period. That also applies to child jobs and called jobs. Needs feature level 14. From
-    level 17, it also ends the waits of other jobs for this job's stopped handlers, even if this job has
-    finished."""
+    gets no grace period. That also applies to child jobs and called jobs. It also ends the waits of
+    other jobs for this job's stopped handlers, even if this job has finished."""
 
 
 class RetryOptions(TypedDict, total=False):
@@ -1213,20 +1188,19 @@ class RetryOptions(TypedDict, total=False):
     if_revision: int
     failed_items_only: bool
     """Applies if job_id names a workflow step with items or array tasks. By default, all of them run again.
-    If true, only those that didn't succeed run again, or all if all succeeded. Ignored below feature
-    level 10. Likewise, a nested workflow starts from the top by default, and resumes if this is true."""
+    If true, only those that didn't succeed run again, or all if all succeeded. Likewise, a nested
+    workflow starts from the top by default, and resumes if this is true."""
     spec: JobSpec | HasSpec
     """A corrected definition for the workflow that is retried, or whose step is retried. It replaces the
-    whole definition, including secret values, and must have the same queue, steps and dependencies.
-    Needs feature level 10. From level 14, any other run of a schedule can be corrected too, and must
-    keep its queue and the size of its array."""
+    whole definition, including secret values, and must have the same queue, steps and dependencies. Any
+    other run of a schedule can be corrected too, and must keep its queue and the size of its array."""
     file: str
     """The file that holds the corrected definition."""
     also_from: Sequence[str]
     """The names of further steps that run again, with all of their items and the steps that depend on them.
-    Needs feature level 13. Here and in mark_succeeded, a name starts at the outermost workflow, as in
-    `each.2.load`, unless job_id and failed_items_only resume a nested workflow: then it starts there.
-    All named steps must be in one workflow."""
+    Here and in mark_succeeded, a name starts at the outermost workflow, as in `each.2.load`, unless
+    job_id and failed_items_only resume a nested workflow: then it starts there. All named steps must be
+    in one workflow."""
     keep_results: bool
     """If true, steps and items that succeeded are kept even if they used a parameter that the corrected
     definition changes. Approvals, conditions and lists are still decided again."""
@@ -1235,14 +1209,14 @@ class RetryOptions(TypedDict, total=False):
     nothing."""
     from_entry: str
     """Removes the entry with this name, and all later ones, from the finished job's journal. Those steps
-    run again, with new keys. Needs feature level 13."""
+    run again, with new keys."""
     fresh: bool
     """If true, the finished job runs again with an empty journal and new keys. For a workflow or an array,
-    that applies to the child jobs that run again. Needs feature level 13."""
+    that applies to the child jobs that run again."""
     mark_succeeded: Sequence[str]
     """The names of failed or cancelled steps that count as succeeded from now on, without a result. The
     workflow goes on after them, and the audit log records who marked them. At most 100. If all of them
-    are marked already, the call is refused and changes nothing. Needs feature level 14."""
+    are marked already, the call is refused and changes nothing."""
 
 
 class ChangeOptions(TypedDict, total=False):
@@ -1254,10 +1228,10 @@ class ChangeOptions(TypedDict, total=False):
     """The job's new queue. If empty, the queue is unchanged."""
     delay: dt.timedelta
     """The job's new delay, counted from now. It replaces the job's start time, or the wait for its next
-    retry. With 0, the job may start at once. At most 366 days. Needs feature level 10."""
+    retry. With 0, the job may start at once. At most 366 days."""
     payload: bytes
     """A new payload for a handler job that is waiting, ready or finished. A finished job stays finished
-    until it is retried, and a secret payload stays secret. Needs feature level 16."""
+    until it is retried, and a secret payload stays secret."""
     payload_ref: ValueRef
     """A new payload that the caller has uploaded, in place of `payload`."""
     fresh: bool
@@ -1269,11 +1243,11 @@ class ChangeOptions(TypedDict, total=False):
     release_key: bool
     """If true, an unfinished job gives up its unique key, as if it had the duplicate policy ALLOW. It may
     be running. Not together with other changes, and not for a reserved key, a consumer, a workflow, an
-    array or a job with a journal. Needs feature level 16."""
+    array or a job with a journal."""
     clear_output: bool
     """If true, the output of the job's finished attempts is removed, and no read returns it again. Their
     results, messages and progress values stay. Not together with other changes, and not for a workflow
-    or an array, whose child jobs have the output. Needs feature level 17."""
+    or an array, whose child jobs have the output."""
     kept_output: Sequence[KeptOutput]
     """With `clear_output`, what attempts have as their output from now on, such as the lines that are to
     stay. At most 256 KiB together."""
@@ -1414,19 +1388,18 @@ class QueueSettings(TypedDict, total=False):
     -2,097,152 to 2,097,152. If unset, there is no cap; 0 is a cap like any other."""
     keep_succeeded: dt.timedelta
     """How long a job is kept after it has succeeded, at most 366 days. With 0, it is kept only for the 30
-    seconds in which a waiting caller fetches its result. If unset, the limits of the job history apply.
-    Needs feature level 13."""
+    seconds in which a waiting caller fetches its result. If unset, the limits of the job history apply."""
     keep_failed: dt.timedelta
     """How long a job is kept after it has failed, expired or been cancelled, at most 366 days. It also
-    applies to dead letters. If unset, the limits of the job history apply. Needs feature level 13."""
+    applies to dead letters. If unset, the limits of the job history apply."""
     keep_succeeded_jobs: int
-    """How many succeeded jobs the queue keeps, of those that end while this is set. Needs feature level 16."""
+    """How many succeeded jobs the queue keeps, of those that end while this is set."""
     keep_failed_jobs: int
     """How many failed or expired jobs the queue keeps, of those that end while this is set. It keeps as
-    many cancelled jobs besides. Needs feature level 16."""
+    many cancelled jobs besides."""
     default_rate: RateLimit
     """The rate limit that applies while `rate` is unset. A program can keep its own limit here, and change
-    or remove it without touching an operator's. Needs feature level 16."""
+    or remove it without touching an operator's."""
 
 
 class RateLimit(TypedDict, total=False):
@@ -1442,7 +1415,7 @@ class RateLimit(TypedDict, total=False):
     is `tokens`."""
     fixed_window: bool
     """If true, a period begins with its first start, and all tokens come back together at its end. Not
-    together with another `burst` than `tokens`. Needs feature level 16."""
+    together with another `burst` than `tokens`."""
 
 
 class KeyLimits(TypedDict, total=False):
@@ -1495,21 +1468,19 @@ class ScheduleSpec(TypedDict, total=False):
     `on_day_off`. Days are judged in the schedule's time zone, which is UTC for an interval."""
     params: Sequence[Parameter]
     """The parameters of the schedule's job, at most 64. In a schedule with a timing or a webhook, each
-    needs a default. Needs feature level 10."""
+    needs a default."""
     webhook: WebhookSpec
-    """Lets a verified HTTP request trigger the schedule. Needs feature level 10."""
+    """Lets a verified HTTP request trigger the schedule."""
     keep_runs: int
     """How many of the schedule's last runs are kept with their steps, output and files, however old they
-    are and however busy other queues are. From 0 to 10,000. Defaults to 100, which responses leave out.
-    Needs feature level 13."""
+    are and however busy other queues are. From 0 to 10,000. Defaults to 100, which responses leave out."""
     on_day_off: DayOffPolicy
     """With `workdays`, whether a time on a day off is skipped, or moves to the next or the previous working
     day. A moved run has the date on which it runs, and times that land together fire once. Defaults to
-    skipping, which responses leave out. Needs feature level 13."""
+    skipping, which responses leave out."""
     max_runs: int
     """No further runs are scheduled once the schedule has submitted this many jobs since it was created.
-    Skipped times don't count. Triggers and backfills count, but are never held back. At least 1. Needs
-    feature level 17."""
+    Skipped times don't count. Triggers and backfills count, but are never held back. At least 1."""
 
 
 class Timing(TypedDict, total=False):
@@ -1518,8 +1489,7 @@ class Timing(TypedDict, total=False):
     cron: CronTiming
     interval: IntervalTiming
     on_request: bool
-    """True if the schedule has no times of its own, and runs only when it is triggered. Needs feature level
-    10."""
+    """True if the schedule has no times of its own, and runs only when it is triggered."""
 
 
 class CronTiming(TypedDict, total=False):
@@ -1556,7 +1526,7 @@ class WebhookSpec(TypedDict, total=False):
     invalid at once."""
     on_skip: WebhookSkipAnswer
     """How a delivery is answered that a pause or the overlap policy skips. By default, GitLab's deliveries
-    are acknowledged, and others are refused. Needs feature level 13."""
+    are acknowledged, and others are refused."""
 
 
 class TriggerOptions(TypedDict, total=False):
@@ -1568,13 +1538,12 @@ class TriggerOptions(TypedDict, total=False):
     idempotency_key: str
     """Makes the call safe to repeat. For 24 hours after a call has submitted a job, calls with the same
     schedule and key return that job instead of submitting another. A call that was skipped is not
-    remembered. Needs feature level 10."""
+    remembered."""
     params: Mapping[str, ParameterValue]
     """Values for the schedule's parameters, by name. The other parameters get their defaults."""
     date: str
     """The day to run for, such as 2026-12-20, which a command gets as `SYNOD_DATE`. Defaults to today in
-    the schedule's time zone, which is UTC unless the schedule has a cron expression. Needs feature level
-    10."""
+    the schedule's time zone, which is UTC unless the schedule has a cron expression."""
 
 
 class BackfillOptions(TypedDict, total=False):
@@ -1600,8 +1569,7 @@ class BackfillOptions(TypedDict, total=False):
     defaults."""
     max_running: int
     """How many of these runs may be active at once, from 1 to 1,000. The default (0) is one, or all with
-    the policy ALLOW_ALL. No policy but BUFFER_ALL and ALLOW_ALL may be given with it. More than 1 needs
-    feature level 13."""
+    the policy ALLOW_ALL. No policy but BUFFER_ALL and ALLOW_ALL may be given with it."""
     missing: bool
     """If true, leaves out the times that have a successful or an unfinished run with the same parameters.
     The call fails with RUNS_NOT_KEPT, and fires nothing, if the cluster no longer knows that for all
@@ -1610,14 +1578,13 @@ class BackfillOptions(TypedDict, total=False):
     """If true, also runs again every run that these runs make outdated, in this schedule and in those that
     wait for it, directly or not, and their failed runs for those days. Each waits for the days that it
     uses. With `missing`, that includes the runs that the period's days have already made outdated. A
-    call that needs more than 10,000 runs, or that finds no room for all of them, fires nothing. Needs
-    feature level 14."""
+    call that needs more than 10,000 runs, or that finds no room for all of them, fires nothing."""
     dry_run: bool
     """If true, the call only returns its plan, and fires nothing. It fails if the backfill would be
     refused."""
     idempotency_key: str
     """Makes the call safe to repeat. For 24 hours, a call with the same key fires only what the first has
-    not fired, and reports the runs of both. Needs feature level 14."""
+    not fired, and reports the runs of both."""
 
 
 class PreviewOptions(TypedDict, total=False):
@@ -1774,7 +1741,7 @@ class SsoProvider(TypedDict, total=False):
     from its API server, with their own service account. Only programs can sign in."""
     for_: SsoUsers
     """Who signs in with the provider. If unset, it serves both, and a person can present an ID token as a
-    program would. Needs feature level 17."""
+    program would."""
 
 
 class SsoRule(TypedDict, total=False):
@@ -3249,8 +3216,7 @@ class Dependents:
     incomplete: bool = False
     """True if there were too many runs to search or to return."""
     downstream_runs: int | None = None
-    """How many runs become outdated if the days run again, directly or not. Unset if there are none, and
-    below feature level 14."""
+    """How many runs become outdated if the days run again, directly or not. Unset if there are none."""
     hidden_schedules: int | None = None
     """How many further schedules wait for this schedule, which the caller may not read. Unset if there are
     none."""
