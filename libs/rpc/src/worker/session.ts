@@ -136,6 +136,7 @@ export class WorkerSession {
    */
   #reportedUnhealthy = false;
   #knowsReady = false;
+  #knowsResize = false;
   #copiesOutput = false;
   #isLeaving = false;
   #announcing: CancelTimer | undefined;
@@ -188,9 +189,10 @@ export class WorkerSession {
     this.#giveUp(undefined);
   }
 
-  /** Changes the capacity of an open session. */
+  /** Changes the capacity of an open session. An older coordinator gets a new session, whose Hello has that capacity. */
   resize(capacity: number): void {
-    this.#stream?.write({ resize: { capacity } });
+    if (this.#knowsResize) this.#stream?.write({ resize: { capacity } });
+    else this.renew();
   }
 
   /**
@@ -372,6 +374,7 @@ export class WorkerSession {
     this.#failures = 0;
     this.#slowOpenings = 0;
     this.#knowsReady = welcome.knowsReady;
+    this.#knowsResize = welcome.knowsResize;
     this.#copiesOutput = welcome.copiesOutput;
     if (this.#copiesOutput) this.#startAnnouncing();
     if (this.#draining !== undefined) this.#sendDraining(this.#draining);
