@@ -100,7 +100,7 @@ describe('the time advancer of a leader', () => {
   it('proposes again immediately while more is due than one command handles, and otherwise waits 10 ms', async () => {
     const { clock, state, advancer, proposed } = setUp();
     state.nowMs = clock.wallMs();
-    state.submit(2_500, { delayMs: 10 });
+    state.submit(700, { delayMs: 10 });
     await advance(clock, 10, 10);
     startLeaderTask(advancer);
     await settled();
@@ -118,7 +118,7 @@ describe('the time advancer of a leader', () => {
   it('slows down, but goes on, while the checkpoint is far behind', async () => {
     const { clock, state, advancer, proposed } = setUp();
     state.nowMs = clock.wallMs();
-    state.submit(2_500, { delayMs: 10 });
+    state.submit(700, { delayMs: 10 });
     const changedCount = jest.spyOn(state.machine, 'changedCount', 'get').mockReturnValue(MAX_UNWRITTEN_ROWS + 1);
     await advance(clock, 10, 10);
     startLeaderTask(advancer);

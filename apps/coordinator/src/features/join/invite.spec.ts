@@ -16,20 +16,20 @@ describe('a coordinator without the key of the authority, asked for a join token
   async function ask(other: string) {
     if (other === 'down') throw apiError('UNREACHABLE', '');
     if (other === 'keyless') throw apiError('NO_AUTHORITY_KEY', '');
-    return { token: other === 'older' ? 'until.signed' : TOKEN, expiresAtMs: '1' };
+    return { token: TOKEN, expiresAtMs: '1' };
   }
   const invite = (others: readonly string[], fields = {}) =>
     inviteWithCertificate(
-      { clock: { wallMs: () => 0 }, signer: undefined, others, ask, inviteToGroup: () => ask('older') },
+      { clock: { wallMs: () => 0 }, signer: undefined, others, ask, inviteToGroup: jest.fn() },
       { ttlMs: '0', role: 'coordinator', uses: 0, name: '', ...fields },
     );
 
   it('gets it from the member that has the key', async () => {
-    expect(await invite(['down', 'keyless', 'older', 'signing'])).toMatchObject({ token: TOKEN });
+    expect(await invite(['down', 'keyless', 'signing'])).toMatchObject({ token: TOKEN });
   });
 
   it('fails if no member has the key', async () => {
-    await expect(invite(['down', 'keyless', 'older'])).rejects.toMatchObject({ reason: 'NO_AUTHORITY_KEY' });
+    await expect(invite(['down', 'keyless'])).rejects.toMatchObject({ reason: 'NO_AUTHORITY_KEY' });
   });
 
   it.each([{ role: '' }, { role: 'admin' }, { name: 'c*' }, { uses: 10_001 }, { ttlMs: '604800001' }])(

@@ -116,7 +116,7 @@ it('a copy of a run keeps its values and its date, which are no change of its sc
 it('the copy of a run from before the upgrade keeps its time and its schedule', async () => {
   start(10);
   await define(NIGHTLY);
-  await run({});
+  await propose({ type: 'triggerSchedule', scheduleId: 's', today: '2026-03-29' });
   const job = jobs()[0] as JobRecord;
   state.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
   const reply = await propose({ type: 'submitJobs', idempotencyKey: '', ...copyOf(job, MIN_SERVING_LEVEL) });
