@@ -4,6 +4,7 @@ import tseslint from 'typescript-eslint';
 import { agentOrder } from './tools/eslint/agent-order.mjs';
 import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS } from './tools/eslint/client.mjs';
 import { coordinatorLayers } from './tools/eslint/coordinator-layers.mjs';
+import { noOldLevels } from './tools/eslint/feature-levels.mjs';
 import { NO_MOVES, NO_READING_OF_STOP_FLAGS, OWNERS_OF_STOP_FLAGS } from './tools/eslint/jobs-life-cycle.mjs';
 import { jobsOrder } from './tools/eslint/jobs-order.mjs';
 import { CORE_PROJECTS, depConstraints } from './tools/eslint/layers.mjs';
@@ -76,6 +77,13 @@ export default tseslint.config(
       '@typescript-eslint/no-unused-vars': 'off',
       'no-useless-assignment': 'off',
     },
+  },
+  {
+    // Only the state machine, the migrations and the simulator, which checks the state machine, meet old feature levels.
+    files: ['{apps,libs}/*/src/**/*.{ts,tsx}'],
+    ignores: [...TESTS, 'libs/jobs/**', 'libs/migrations/**', 'apps/simulator/**'],
+    plugins: { levels: { rules: { 'no-old-levels': noOldLevels } } },
+    rules: { 'levels/no-old-levels': 'error' },
   },
   {
     files: CORE,

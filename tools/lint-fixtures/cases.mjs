@@ -14,9 +14,17 @@ const NX = '@nx/enforce-module-boundaries';
 const LAYERS = 'synod/coordinator-layers';
 const AGENT_ORDER = 'synod/agent-order';
 const JOBS_ORDER = 'synod/jobs-order';
+const OLD_LEVELS = 'levels/no-old-levels';
 const CORE = 'libs/hashing/src/index.ts';
 const ADAPTER = 'libs/observability/src/index.ts';
 const WORKER = 'libs/client/src/worker';
+
+/** Code that only the state machine and the migrations may contain, by what it does. */
+const OLD_LEVEL_CONDITIONS = {
+  'imports an old feature level': `import { VALUES_LEVEL as level } from '@synod/jobs';\nexport const x = level;\n`,
+  'declares an old feature level': `export const NEW_LOG_LEVEL = 14;\n`,
+  'compares with an old feature level': `export const x = (view: { featureLevel: number }) => view.featureLevel < 18;\n`,
+};
 
 /** Code that only a safeguard of the TypeScript worker may contain, by what it does. */
 const RUNTIME_IMPORTS = {
@@ -488,6 +496,12 @@ name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', r
     message: /cycle/,
     code: `import * as it from '../jobs/job.js';\nexport const x = it;\n`,
   },
+  ...Object.entries(OLD_LEVEL_CONDITIONS).map(([what, code]) => ({
+    name: `the coordinator ${what}`,
+    as: 'apps/coordinator/src/api/rpc-context.ts',
+    rule: OLD_LEVELS,
+    code,
+  })),
 ];
 
 /** Code that must pass lint, to catch a rule that reports everything. */
@@ -542,5 +556,15 @@ export const PASSING = [
     name: 'two records of jobs name the types of each other',
     as: 'libs/jobs/src/model/records/workflows/workflow.ts',
     code: `import type { JobSpec } from '../jobs/job.js';\nexport type X = JobSpec;\n`,
+  },
+  {
+    name: 'the coordinator compares with the lowest level that serves, and with a newer level',
+    as: 'apps/coordinator/src/api/rpc-context.ts',
+    code: `import { ISOLATION_LEVEL, MIN_SERVING_LEVEL } from '@synod/jobs';\nexport const x = (level: number) => level >= MIN_SERVING_LEVEL && level < ISOLATION_LEVEL;\n`,
+  },
+  {
+    name: 'the state machine compares with an old feature level',
+    as: 'libs/jobs/src/features/queues/handlers.ts',
+    code: OLD_LEVEL_CONDITIONS['compares with an old feature level'],
   },
 ];
