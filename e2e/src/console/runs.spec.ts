@@ -273,14 +273,4 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
   ])('%s answers a bad request with %i', async (path, status, body) => {
     expect((await request(path, cluster.token, body)).status).toBe(status);
   });
-
-  it('the pages still work, and say why runs are missing, if the coordinator lacks the routes', async () => {
-    await runOnce('old', sh('true'));
-    await page.route(/\/runs$|:recentRuns$/, (route) => route.continue({ url: `${route.request().url()}Unknown` }));
-    await page.goto(`${base}/schedules`);
-    await see(page, 'Finish the upgrade to see the run history');
-    await follow(page, 'old');
-    await see(await openLedger(page), 'submitted');
-    await see(page, 'Finish the upgrade to see the run history');
-  });
 });

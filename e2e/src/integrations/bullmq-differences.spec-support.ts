@@ -24,8 +24,6 @@ const NOT_PROVOKED = [
   'counts all the dropped ones as made',
   'has expired, and reads as null',
   'had prefetched a job',
-  "a scheduler's jobs run one after another",
-  'a jobId together with deduplication',
   'progress events may be missing',
   'may be missing from getMetrics',
 ];

@@ -20,8 +20,6 @@ export class ValueRelay {
   uploadFault: RpcError | undefined;
   downloadFault: RpcError | undefined;
   refusedUploads = 0;
-  /** While this is set, a batch is stored as one value, as by a cluster before feature level 17. */
-  ignoresBatches = false;
   private readonly clients: ValueServiceClient[] = [];
 
   /** Adds the service to the server that stands for the coordinator at `address`. */
@@ -51,8 +49,6 @@ export class ValueRelay {
     }
     const coordinator = client.uploadAttemptValue(respond);
     worker.on('cancelled', () => coordinator.cancel());
-    // This listener comes first, so it changes a message before the pipe passes it on.
-    if (this.ignoresBatches) worker.on('data', (message: WireUploadAttemptValueRequest) => (message.valueSizes = []));
     worker.pipe<Writable>(coordinator);
   }
 

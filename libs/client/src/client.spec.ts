@@ -376,18 +376,6 @@ describe('logs', () => {
     expect(asked).toEqual(['', 'after-extract']);
   });
 
-  it('are read from a coordinator that is too old to serve the output of child jobs', async () => {
-    const [fake] = await coordinators(1, {
-      getJob: (jobId) => wireJob(jobId, 'JOB_STATE_SUCCEEDED', { attempts: [{ attempt: 1 }] }),
-      logs({ children }, stream) {
-        if (children) throw apiError('FEATURE_LEVEL_TOO_LOW', 'This coordinator is too old.');
-        stream.write({ attempt: 1, stream: 'LOG_STREAM_STDOUT', data: OUTPUT });
-        stream.end();
-      },
-    });
-    expect(await read(clientOf([fake?.address ?? '']))).toMatchObject([{ data: OUTPUT }]);
-  });
-
   it('follow into the next attempt after an interruption', async () => {
     const asked: number[] = [];
     const [fake] = await coordinators(1, {

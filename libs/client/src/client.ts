@@ -1,4 +1,3 @@
-import { parseJoinToken } from '@synod/base';
 import type { Clock, Timers } from '@synod/base';
 import { callUnary, ConcurrencyLimiter, knownFieldsMetadata } from '@synod/rpc';
 import {
@@ -33,7 +32,7 @@ import { Calls, type CallOptions, type UnavailableNotice } from './connection/ca
 import { Channels, type ClientSecurity } from './connection/channels.js';
 import { checked } from './convert/checks.js';
 import { specsToWire, specToWire } from './convert/spec.js';
-import { abortedError, clientError } from './errors.js';
+import { abortedError } from './errors.js';
 import { toClientError } from './connection/faults.js';
 import type {
   Bundle,
@@ -499,8 +498,7 @@ export class SynodClient {
    * step `load` and the steps that depend on it, and `ID.send.2` reruns one item of the step `send`. An id
    * such as `ID.each.2.load` names a step of a nested workflow.
    * Rejects with `failedPrecondition` if the job is in any other state or finished too long ago, and with `aborted` if
-   * `ifRevision` doesn't match. If a cluster below feature level 18 gives no response, the call is not resent, because
-   * a second retry could run a job again that has succeeded meanwhile, or end its sleep.
+   * `ifRevision` doesn't match.
    *
    * A handler resumes after its recorded durable steps, unless the job had succeeded. The result's `journal` says what
    * is kept.
@@ -535,7 +533,7 @@ export class SynodClient {
       dryRun,
       ...corrected,
     };
-    const send = dryRun ? 'patiently' : 'changeOnce';
+    const send = dryRun ? 'patiently' : 'change';
     const known = corrected && { metadata: knownFieldsMetadata('JobSpec') };
     return readRetryJobResponse(
       await sendSpecs(this.calls, [corrected?.spec], { ...options, dryRun }, () =>
@@ -727,8 +725,7 @@ export class SynodClient {
 
   /**
    * Changes whether a worker gets jobs: cordons it (no new jobs), drains it (no new jobs, and running jobs must end),
-   * or reactivates it. Resolves when the cluster has recorded the change. Rejects with `failedPrecondition` while a
-   * coordinator runs a version that doesn't support this call.
+   * or reactivates it. Resolves when the cluster has recorded the change.
    */
   setWorkerScheduling(workerId: string, change: WorkerSchedulingChange, options: CallOptions = {}): Promise<void> {
     return setWorkerScheduling(this.calls, workerId, change, options);
@@ -801,8 +798,6 @@ export class SynodClient {
         callUnary(cluster, 'inviteMember', { ...options.certificate, ttlMs }, { ...once, ...patience }),
       options,
     );
-    if (options.certificate !== undefined && parseJoinToken(response.token) === undefined)
-      throw clientError('failedPrecondition', 'this coordinator is too old to sign certificates: upgrade it');
     return readInviteMemberResponse(response);
   }
 
@@ -888,10 +883,10 @@ export class SynodClient {
   async adoptValueStore(
     options: CallOptions = {},
   ): Promise<{ readonly location: string; readonly objects: number; readonly keepForMs: number }> {
-    const { location, objects, keepForMs } = await this.calls.changeOnce(
+    const { location, objects, keepForMs } = await this.calls.change(
       ({ values }, once) => callUnary(values, 'adoptValueStore', {}, once),
       // The cluster can't answer a resent adoption, so the first request gets the call's whole deadline.
-      { ...options, enoughMs: options.deadlineMs ?? this.calls.deadlineMs },
+      { ...options, enoughMs: options.deadlineMs ?? this.calls.deadlineMs, probesFirst: true },
     );
     return { location, objects: Number(objects), keepForMs: Number(keepForMs) };
   }

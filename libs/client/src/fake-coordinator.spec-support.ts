@@ -55,8 +55,6 @@ export interface Duplex<Request, Response> extends Writer<Response> {
  */
 export interface FakeBehaviour {
   listWorkers?(request: WireListWorkersRequest): WireListWorkersResponseInput;
-  /** If true, the coordinators have no stream of submissions, as a client of `submit` finds them before version 0.3. */
-  readonly isOlder?: boolean;
   /** Answers a SubmitJob call. Without `submitStream`, it also answers the submissions on a stream. */
   submitJob?(request: WireSubmitJobRequest, from: FakeCoordinator): { jobId: string; replayed?: boolean };
   submitJobs?(request: WireSubmitJobsRequest): { jobIds: string[] };
@@ -87,6 +85,13 @@ export interface FakeBehaviour {
 const notToday = () =>
   new RpcError({ ...rpcError('UNIMPLEMENTED', '', 'this fake does not answer that').facts, reason: 'FAKE' });
 
+/** Lets a server give the stamp that a client fetches before its first write. */
+export function serveStamps(server: RpcServer): void {
+  const handlers: Record<string, unknown> = { getStamp: unary(() => ({ stamp: '1' })) };
+  const allHandlers = new Proxy(handlers, { get: (_, rpc: string) => handlers[rpc] ?? unimplemented });
+  server.addService(services.ClusterService, allHandlers as never);
+}
+
 /** A fake coordinator that listens on loopback and has no cluster behind it. */
 export class FakeCoordinator {
   address = '';
@@ -106,7 +111,6 @@ export class FakeCoordinator {
       submitJob: unary(async (request) => (behaviour.submitJob ?? fail)(request, this)),
       submitJobs: unary(async (request) => (behaviour.submitJobs ?? fail)(request)),
       submitStream: bidi((stream, call) => {
-        if (behaviour.isOlder) throw notToday();
         behaviour.submitStreamOpened?.();
         acceptStream(stream);
         let isAnyUnanswered = false;
@@ -154,6 +158,7 @@ export class FakeCoordinator {
       watchEvents: serverStream((request, stream) => (behaviour.watch ?? fail)(request, stream, this)),
       getJobLogs: serverStream((request, stream) => (behaviour.logs ?? fail)(request, stream, this)),
     });
+    serveStamps(server);
     server.addService(services.WorkerService, {
       listWorkers: unary(async (request) => (behaviour.listWorkers ?? fail)(request)),
       getWorker: unary(async ({ workerId }) => ({ worker: (behaviour.getWorker ?? fail)(workerId) })),

@@ -93,13 +93,6 @@ def test_a_step_without_a_trace_links_to_the_trace_of_its_outermost_workflow(
     assert f"{span.links[0].context.trace_id:032x}" == hashlib.sha256(b"j1").hexdigest()[:32]
 
 
-def test_a_refused_key_mentions_that_older_clusters_compare_traces(spans: InMemorySpanExporter) -> None:
-    client = TestClient(traced)
-    client.submit(traced.job("first"), idempotency_key="key")
-    with pytest.raises(synod.ConflictError, match="below feature level 13"):
-        client.submit(traced.job("second"), idempotency_key="key")
-
-
 def test_baggage_reaches_the_handler_without_the_entries_that_do_not_fit(spans: InMemorySpanExporter) -> None:
     client = TestClient(traced)
     token = context.attach(baggage.set_baggage("tenant", "a", baggage.set_baggage("long", "x" * 300)))

@@ -6,13 +6,8 @@ from typing import Any
 import pytest
 
 import synod
-from synod._retries import JobTries, RetryRules
 from synod.models import Job, JobSpec
 from synod.testing import TestClient, run_handler
-from synod.worker.core.child.retry_advice import with_retry_advice
-from synod.worker.core.messages import Finished
-from synod.worker.core.outcome import apply_retry_for
-from synod.worker.generated import wire
 
 if sys.version_info < (3, 11):
     from exceptiongroup import ExceptionGroup
@@ -105,17 +100,3 @@ def test_retry_for_narrows_the_policy_of_a_job(kind: str, not_retried: str, trie
 def test_an_invalid_option_is_refused_where_the_handler_is_defined(options: Any) -> None:
     with pytest.raises((TypeError, ValueError), match=next(iter(options))):
         synod.handler("invalid", **options)(lambda: None)
-
-
-def test_below_feature_level_13_a_failure_asks_for_an_upgrade() -> None:
-    context = synod.Context(job_id="j1", retry_rules=RetryRules(JobTries(0, 0, False, accepts_advice=False)))
-    with pytest.raises(ConnectionError) as raised:
-        run_handler(fetch, None, context)
-    failure = with_retry_advice(Finished(1, error_type="ConnectionError"), context, raised.value)
-    assert failure.retry_advice is None
-    assert "feature level 13" in failure.error_message
-
-    end = wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, message="ValueError")
-    apply_retry_for(end, wire.Assignment())
-    assert not end.HasField("retry_advice")
-    assert "feature level 13" in end.message

@@ -20,7 +20,7 @@ export const WRITE_MUTANTS = [
   writeMutant(
     'no-identity',
     'the library sends its writes without an identity',
-    edit('libs/client/src/connection/write.ts', 'stamp === NO_STAMP ? undefined :', 'stamp ? undefined :'),
+    edit('libs/client/src/connection/calls.ts', 'identity: write?.identity', 'identity: undefined'),
   ),
   writeMutant(
     'refusal-without-fence',

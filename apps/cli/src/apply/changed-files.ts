@@ -9,7 +9,7 @@ export interface ChangedFile {
 
 /**
  * Compares the bundles that an update takes from a schedule with those that `job` brings in their place. The result is
- * empty if either side isn't known: the coordinator is older, or the job file names a bundle only by its id.
+ * empty if either side isn't known: the former bundles are too large to list, or the job file names a bundle only by its id.
  */
 export async function changedFilesOf(
   { action, before, replacedFiles }: Pick<DefinitionChange, 'action' | 'before' | 'replacedFiles'>,

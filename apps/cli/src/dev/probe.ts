@@ -13,8 +13,6 @@ export interface ProbedCluster extends AccessSetup {
   readonly admitOwner: (tokens: ListedTokens) => void;
 }
 
-/** The feature level from which a cluster can have a value store. */
-const VALUES_LEVEL = 14;
 const POLL_INTERVAL_MS = 50;
 const CALL_DEADLINE_MS = 2_000;
 /** Shorter than the time limit of a start, so that a failure is reported with the cluster's own reason. */
@@ -43,7 +41,7 @@ async function isServing(client: SynodClient, workerIds: readonly string[], sign
   const leader = members.find(({ id }) => id === leaderId);
   if (leader?.role !== 'leader' || leader.featureLevel < leader.maxFeatureLevel) return false;
   // The status mentions the value store once the cluster has it, or once a coordinator reports a problem with it.
-  if (leader.valueStore !== undefined && leader.featureLevel >= VALUES_LEVEL && valueStore === undefined) return false;
+  if (leader.valueStore !== undefined && valueStore === undefined) return false;
   const workers = await client.workers({ signal });
   const online = new Set(workers.filter(({ state }) => state === 'online').map(({ workerId }) => workerId));
   return workerIds.every((workerId) => online.has(workerId));

@@ -126,9 +126,9 @@ function clientLine(error: SynodClientError, command: Command | undefined): stri
       : `the cluster does not serve (asked ${tried}): ${causeLine(error)}; look at it with: synod cluster status`;
   }
   // Two kinds of server answer `unimplemented` without a Synod reason code: one that is not a coordinator, and a
-  // coordinator of a different version.
+  // coordinator that is too old.
   if (isNotCoordinator(error))
-    return `what answers there does not know this request: give the --address of a coordinator (a registry listens on 7400, coordinators on 7401 and on), of this version or a later one`;
+    return `what answers there does not know this request: give the --address of a coordinator (a registry listens on 7400, coordinators on 7401 and on), or upgrade the cluster`;
   if (violations.length > 0) return violationsText(violations, (field) => flagName(command, field));
   return firstLine(error);
 }

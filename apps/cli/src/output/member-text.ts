@@ -73,7 +73,7 @@ export function clockText({ clockOffsetMs }: ClusterMember): string {
   return clockOffsetMs === undefined ? '-' : `${clockOffsetMs > 0 ? '+' : ''}${String(clockOffsetMs)} ms`;
 }
 
-/** Formats the member's feature level, as `3 of 4` if its binary supports a higher level than the cluster uses. */
+/** Formats the member's feature level, as `18 of 19` if its binary supports a higher level than the cluster uses. */
 export function levelText({ featureLevel, maxFeatureLevel }: ClusterMember): string {
   if (maxFeatureLevel === 0) return '-';
   return maxFeatureLevel > featureLevel

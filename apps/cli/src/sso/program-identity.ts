@@ -1,5 +1,5 @@
 // The identity with which the command line signs in when no person runs it.
-import { readIdentityToken, type Identity, type SsoClient, SynodClientError } from '@synod/client';
+import { readIdentityToken, type Identity, type SsoClient } from '@synod/client';
 import { localClusterAt } from '../connection/local-cluster.js';
 import type { CliIo } from '../io/io.js';
 import { claimsOf, sessionCache } from './session-cache.js';
@@ -24,10 +24,7 @@ export function programIdentity(env: CliIo['env'], settings: IdentitySettings): 
 
 /** A job may have the permission `id-token` for another purpose. So a cluster that doesn't trust GitHub gets no token. */
 async function gitHubToken(sso: SsoClient, url: string, secret: string, audience: string): Promise<string | undefined> {
-  const providers = await sso.providers().catch((error: unknown) => {
-    if (error instanceof SynodClientError && error.code === 'unimplemented') return [];
-    throw error;
-  });
+  const providers = await sso.providers();
   if (providers.length === 0) return undefined;
   const request = new URL(url);
   request.searchParams.set('audience', audience);

@@ -324,7 +324,7 @@ export class FakeCluster {
       }),
       resetTime: unary(async () => ({ previousTimeMs: '1731536000000', timeMs: '1700000000000', schedules: 3 })),
       getMemberStatus: unimplemented,
-      getStamp: unimplemented,
+      getStamp: unary(() => ({ stamp: '1' })),
       setBacklogBudget: unary(async () => ({})),
     });
     this.bundles.addTo(server);

@@ -43,6 +43,9 @@ export class FakeSchedules {
     const server = createRpcServer({ security: { insecure: false }, reflection: false });
     server.addService(services.NotificationService, fakeNotifications(this.notifications, this.warnings));
     server.addService(services.AccessService, { ...FAKE_ACCESS, getCaller: unary(() => this.caller) });
+    const stamps: Record<string, unknown> = { getStamp: unary(() => ({ stamp: '1' })) };
+    const cluster = new Proxy(stamps, { get: (_, rpc: string) => stamps[rpc] ?? unimplemented });
+    server.addService(services.ClusterService, cluster as never);
     server.addService(services.ScheduleService, {
       setSchedule: unary(async (request) => {
         const { scheduleId, ifRevision } = request;

@@ -98,7 +98,6 @@ export function signalWaitsOf({ parts }: Job): SignalWait[] {
   const own = (parts?.steps ?? []).flatMap(({ jobId, name, awaitedSignal, awaitedSignalName }) =>
     awaitedSignal ? { jobId, displayName: name, prompt: awaitedSignal.prompt, signalName: awaitedSignalName } : [],
   );
-  // An older coordinator doesn't send the list.
   return [...own, ...(parts?.innerSignals ?? [])];
 }
 

@@ -10,7 +10,6 @@ import { Loaded } from '../components/layout.js';
 import { useDryRun } from '../live/use-dry-run.js';
 import { OVERLAPS, zoneOf } from '../schedules/schedule-text.js';
 import { ParameterFields, useParameters } from '../start/parameter-fields.js';
-import { paramsField } from '../start/trigger-schedule.js';
 import { counted, number } from '../text/format.js';
 import { usePeriod, type Period } from './period-fields.js';
 import { Plan, runsIn } from './plan.js';
@@ -44,7 +43,7 @@ export function BackfillDialog({ schedule: { scheduleId, spec }, period: given, 
     ...(missing && { missing }),
     ...(downstream && { downstream }),
     ...(maxRunning !== '' && { maxRunning: Number(maxRunning) }),
-    ...paramsField(parameters.values),
+    params: parameters.values,
   };
   const isSettled = JSON.stringify(useDebounced(request)) === JSON.stringify(request);
   const dryRun = useDryRun<Backfilled>(at, isSettled ? request : undefined);

@@ -1,4 +1,3 @@
-import { explainMissingRoute } from '../api/missing-route.js';
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import { read } from '../api/requests.js';
@@ -14,7 +13,7 @@ export interface Days {
 /** Reads the days of an existing schedule, by default its last month. A single day comes with its times. */
 export function readDays(scheduleId: string, days: Days | undefined, stop?: AbortSignal): Promise<DayList> {
   const at = withQuery(path`/v1/schedules/${scheduleId}/days`, { ...days });
-  return read<DayList>(at, stop).catch(explainMissingRoute('see the calendar'));
+  return read<DayList>(at, stop);
 }
 
 /** Keeps some days of a schedule up to date. While runs keep finishing, it reloads them every `busyMs`. */

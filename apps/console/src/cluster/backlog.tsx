@@ -2,7 +2,7 @@ import type { Cluster } from '../api/types.js';
 import { Card, Facts } from '../components/layout.js';
 import { number, size } from '../text/format.js';
 
-/** The unfinished jobs against their limits. A coordinator of an older version doesn't report them. */
+/** The unfinished jobs against their limits. */
 export function Backlog({ backlog }: Pick<Cluster, 'backlog'>) {
   if (!backlog) return null;
   const { jobs, maxJobs, usedBytes, budgetBytes, limitedBy, warnings } = backlog;

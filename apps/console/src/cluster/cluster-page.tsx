@@ -102,7 +102,7 @@ function MemberCard({ member, base }: { member: Member; base: number }) {
   );
 }
 
-/** How far back the finished jobs reach. A coordinator of an older version doesn't report that. */
+/** How far back the finished jobs reach. */
 function History({ history }: Pick<Cluster, 'history'>) {
   if (!history) return null;
   const { notKept } = history;

@@ -17,9 +17,7 @@ export interface Alert {
 /** Returns the alerts that belong to a section, or all alerts if no section is given. */
 export function alertsOf({ data }: Live<Cluster>, section?: HealthSection): Alert[] {
   if (data === undefined || data.verdict.startsWith(HEALTHY_PREFIX)) return [];
-  // A coordinator of an older version sends only the summary.
-  const reported = (data as Partial<Cluster>).alerts ?? [{ source: 'coordinators', message: data.verdict }];
-  return reported
+  return data.alerts
     .map(({ source, message, workerId }): Alert =>
       source === 'workers'
         ? { section: 'workers', message, to: withQuery('/workers', { find: workerId }) }

@@ -1,5 +1,4 @@
 import { path } from '../api/paths.js';
-import { explainMissingRoute } from '../api/missing-route.js';
 import { withBase } from '../api/public-url.js';
 import { read } from '../api/requests.js';
 import type { Queue, QueueExplanation } from '../api/types.js';
@@ -18,7 +17,7 @@ export function QueueExplanationCard({ queue }: { queue: Queue }) {
   const url = path`/v1/queues/${queue.queue}/explain`;
   const live = useLive(url, ['queues', 'jobs', 'workers'], {
     busyMs: 10_000,
-    load: (stop) => read<QueueExplanation>(url, stop).catch(explainMissingRoute('see what holds the queue back')),
+    load: (stop) => read<QueueExplanation>(url, stop),
   });
   return <Loaded from={live}>{(explanation) => <PendingReasons queue={queue} explanation={explanation} />}</Loaded>;
 }

@@ -1,4 +1,3 @@
-import { explainMissingRoute } from '../api/missing-route.js';
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import { read } from '../api/requests.js';
@@ -64,7 +63,7 @@ function useKeys(queue: string, pageToken: string | undefined) {
   const url = withQuery(path`/v1/queues/${queue}/keys`, { pageSize: PAGE_SIZE, pageToken });
   return useLive(pageToken === undefined ? undefined : url, ['queues', 'jobs'], {
     idleMs: 10_000,
-    load: (stop) => read<QueueKeyList>(url, stop).catch(explainMissingRoute("see the queue's keys")),
+    load: (stop) => read<QueueKeyList>(url, stop),
   });
 }
 

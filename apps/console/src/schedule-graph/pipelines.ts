@@ -15,10 +15,9 @@ type Waiting = Pick<Schedule, 'scheduleId' | 'waitsFor'>;
 /** The schedules that wait or are waited for. A wait for a schedule that is not in the list is left out. */
 export function nodesOf(schedules: readonly Waiting[]): Node[] {
   const known = new Set(schedules.map(({ scheduleId }) => scheduleId));
-  // An older coordinator doesn't send `waitsFor`.
-  const awaited = new Set(schedules.flatMap(({ waitsFor = [] }) => waitsFor));
+  const awaited = new Set(schedules.flatMap(({ waitsFor }) => waitsFor));
   const nodes = schedules
-    .filter(({ scheduleId, waitsFor = [] }) => waitsFor.length > 0 || awaited.has(scheduleId))
+    .filter(({ scheduleId, waitsFor }) => waitsFor.length > 0 || awaited.has(scheduleId))
     .map(({ scheduleId, waitsFor }) => ({
       name: scheduleId,
       needs: Object.fromEntries(

@@ -40,7 +40,7 @@ export function overlapOfForm({ overlap, by }: ScheduleForm): string {
   return overlap || (by === 'request' ? 'allowAll' : 'skip');
 }
 
-/** The chosen policy for days off. The default is left out, because older coordinators refuse the field. */
+/** The chosen policy for days off. The default is left out, as it is in the cluster's responses. */
 export function onDayOffOfForm({ onDayOff }: ScheduleForm): string | undefined {
   return onDayOff === 'skip' ? undefined : onDayOff;
 }

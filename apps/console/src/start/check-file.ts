@@ -1,4 +1,3 @@
-import { explainMissingRoute } from '../api/missing-route.js';
 import { read } from '../api/requests.js';
 import type { DefinitionChange, JobFile } from '../api/types.js';
 
@@ -10,9 +9,7 @@ export interface CheckedFile extends JobFile {
 
 /** Has a coordinator read a job file, and compare its definitions with the cluster's. Changes nothing. */
 export async function checkFile(text: string): Promise<CheckedFile> {
-  const file = await read<JobFile>('/v1/jobs:checkFile', undefined, { text }).catch(
-    explainMissingRoute('check job files here, or use synod submit'),
-  );
+  const file = await read<JobFile>('/v1/jobs:checkFile', undefined, { text });
   const definitions = file.definitions.map(({ definition }) => definition);
   if (definitions.length === 0) return { ...file, text, changes: [] };
   const { changes } = await read<Pick<CheckedFile, 'changes'>>('/v1/definitions:plan', undefined, { definitions });

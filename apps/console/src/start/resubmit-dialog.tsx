@@ -10,7 +10,6 @@ import { useLive } from '../live/use-live.js';
 import { navigate } from '../shell/router.js';
 import { decoded } from '../text/format.js';
 import { ParameterFields, useParameters, type ParameterForm, type Values } from './parameter-fields.js';
-import { paramsField } from './trigger-schedule.js';
 
 // Only a copy keeps a job's secret values and the files that somebody else uploaded. The copy of a schedule's run may get
 // other parameters, as a trigger may. Any other change is an ordinary submission.
@@ -101,7 +100,7 @@ function changedValues({ values }: ParameterForm, { paramValues }: JobSpec): Val
 }
 
 function copy({ jobId }: Job, params: Values = {}): Promise<Submitted> {
-  return change('POST', path`/v1/jobs/${jobId}:resubmit`, paramsField(params));
+  return change('POST', path`/v1/jobs/${jobId}:resubmit`, { params });
 }
 
 function show({ jobId, duplicate, warnings = [] }: Submitted): string {

@@ -14,16 +14,11 @@ interface Run {
 /** Runs a schedule once, and returns the id of the run's job. Throws if the run was skipped. */
 export async function triggerSchedule(scheduleId: string, { params, date, overlap }: Run): Promise<string> {
   const { jobId, reason, warnings } = await change<Triggered>('POST', path`/v1/schedules/${scheduleId}:trigger`, {
-    ...paramsField(params),
+    params,
     ...(date && { date }),
     ...(overlap && { overlap }),
   });
   if (jobId === '') throw new Error(`It was skipped: ${reasonOf(reason)}.`);
   if (warnings?.length) showToast(warnings.join(' '), 'warn');
   return jobId;
-}
-
-/** Omits `params` if there are none, because older coordinators refuse a field that they don't know. */
-export function paramsField(params: Values): { params?: Values } {
-  return Object.keys(params).length === 0 ? {} : { params };
 }

@@ -1,4 +1,3 @@
-import { explainMissingRoute } from '../api/missing-route.js';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import { read } from '../api/requests.js';
@@ -12,7 +11,7 @@ const STUCK_PATH = '/v1/jobs:stuck';
 export function useStuckJobs(): Live<StuckJobList> {
   return useLive(STUCK_PATH, ['jobs', 'queues', 'workers'], {
     busyMs: 15_000,
-    load: (stop) => read<StuckJobList>(STUCK_PATH, stop).catch(explainMissingRoute('see stuck workflows')),
+    load: (stop) => read<StuckJobList>(STUCK_PATH, stop),
   });
 }
 

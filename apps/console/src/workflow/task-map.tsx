@@ -1,5 +1,4 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { explainMissingRoute } from '../api/missing-route.js';
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import { read } from '../api/requests.js';
@@ -25,7 +24,7 @@ export function TaskMap({ jobId, size }: { jobId: string; size: number }) {
   const url = withQuery(path`/v1/jobs/${jobId}/tasks`, zoom);
   const live = useLive(url, ['jobs'], {
     busyMs: 2_000,
-    load: (stop) => read<TaskRanges>(url, stop).catch(explainMissingRoute('see the map of tasks')),
+    load: (stop) => read<TaskRanges>(url, stop),
   });
   const group = useRef<HTMLDivElement>(null);
   const shownUrl = useRef(url);

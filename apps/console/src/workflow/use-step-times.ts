@@ -1,5 +1,4 @@
 import { useMemo } from 'preact/hooks';
-import { explainMissingRoute } from '../api/missing-route.js';
 import { path, withQuery } from '../api/paths.js';
 import { read } from '../api/requests.js';
 import type { Job, StepTimes, TimelinePage } from '../api/types.js';
@@ -16,9 +15,7 @@ export function useStepTimes({ jobId, retriedAtMs }: Job): Live<TimesByStep> {
     let firstIndex: number | undefined = 0;
     while (firstIndex !== undefined) {
       const url = withQuery(path`/v1/jobs/${jobId}/timeline`, { firstIndex });
-      const page: TimelinePage =
-        finishedPages.get(firstIndex) ??
-        (await read<TimelinePage>(url, stop).catch(explainMissingRoute('see the timeline')));
+      const page: TimelinePage = finishedPages.get(firstIndex) ?? (await read<TimelinePage>(url, stop));
       if (page.steps.every(isFinished)) finishedPages.set(firstIndex, page);
       for (const step of page.steps) times.set(step.name, step);
       firstIndex = page.nextIndex;

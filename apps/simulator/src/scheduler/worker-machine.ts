@@ -172,8 +172,8 @@ export class WorkerMachine {
           heartbeats,
           log: logger,
           onWelcome: () => undefined,
-          runsParts: () => true,
-          runsHttp: () => true,
+          runsParts: true,
+          runsHttp: true,
           features: () => this.modules.features ?? (this.workerId === OLDER_WORKER ? ['prefetch'] : FEATURES),
           host: { resources: OFFERED, gpuNames: [], canLimit: false },
           logs: { push: () => undefined, stop: () => undefined },
@@ -220,6 +220,7 @@ export class WorkerMachine {
     running.stopping = true;
     const worker = { ...this.facts, incarnation: this.files.incarnation, version: 'simulated' };
     const guard = {
+      isTooOld: false,
       start: () => Promise.resolve(),
       stop: (how: 'leave' | 'retire') => this.leaveGuard(running, how),
     };

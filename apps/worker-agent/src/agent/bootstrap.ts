@@ -151,6 +151,22 @@ interface AgentInputs {
   readonly close: () => Promise<void>;
 }
 
+const FEATURES: readonly WorkerFeature[] = [
+  'params',
+  'prefetch',
+  'recalls',
+  'longTimeouts',
+  'scripts',
+  'webhooks',
+  'files',
+  'fetch',
+  'snoozing',
+  'values',
+  'resultCopies',
+];
+
+const GUARD_TOO_OLD = 'its guard is from a release before 0.8: restart the agent once its jobs have finished';
+
 const clock = hostClock;
 const timers = systemTimers;
 
@@ -168,7 +184,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
     timers,
     log,
     hasGuard: () => guard.connected,
-    shortage: () => shortageIn(directory.attempts),
+    findProblem: () => (guard.isTooOld ? GUARD_TOO_OLD : shortageIn(directory.attempts)),
     tryStart: () => guard.send({ type: 'start', order: trialOrder(options.id), heardAtMs: 0 }),
     onChange: (problem) => agent.hostChanged(problem),
   });
@@ -252,10 +268,10 @@ function assemble(inputs: AgentInputs): AgentProcess {
       log,
       logs,
       longAttempts: new LongAttempts(directory, clock),
-      runsHttp: () => guard.supports(inputs.rules.http.proxy?.isEnabled === true ? 'proxy' : 'http'),
+      runsHttp: true,
       host: inputs.host,
-      runsParts: () => guard.supports('results'),
-      features: () => featuresOf(guard, containers),
+      runsParts: true,
+      features: () => featuresOf(containers),
       withholdsGpus: () => containers?.gpuProblem !== undefined,
       stateLabels: () => containers?.stateLabels(labels) ?? {},
       onWelcome: () => app.welcomed(),
@@ -318,19 +334,10 @@ function containerHost(
   );
 }
 
-/** The features that the agent announces. Its guard may be of an older release, which lacks some. */
-function featuresOf(guard: GuardLink, containers: ContainerHost | undefined): WorkerFeature[] {
-  const features: WorkerFeature[] = ['params', 'prefetch', 'recalls', 'longTimeouts'];
-  // A script is saved beside the result file, which the guard provides.
-  if (guard.supports('results')) features.push('scripts');
-  if (guard.supports('webhooks')) features.push('webhooks');
-  if (guard.supports('files')) features.push('files', 'fetch');
-  if (guard.supports('snoozing')) features.push('snoozing');
-  if (guard.supports('values')) features.push('values');
-  if (guard.supports('resultCopies')) features.push('resultCopies');
+/** The features that the agent announces. */
+function featuresOf(containers: ContainerHost | undefined): readonly WorkerFeature[] {
   const runsContainers = containers !== undefined && containers.problem === undefined;
-  if (runsContainers && guard.supports('containers')) features.push('containers');
-  return features;
+  return runsContainers ? [...FEATURES, 'containers'] : FEATURES;
 }
 
 function guardListener(agent: WorkerAgent, health: HostHealth): GuardListener {
@@ -355,7 +362,7 @@ function guardPort(link: () => GuardLink): WorkerAgentModules['guard'] {
   return {
     isConnected: () => link().connected,
     send: (message) => link().send(message),
-    supports: (feature) => link().supports(feature),
+    leaksEnvironment: () => link().leaksEnvironment,
   };
 }
 

@@ -62,7 +62,6 @@ spec:
                 configMapKeyRef:
                   name: {{ $name }}-members
                   key: addresses
-            # An image that extends an older agent ignores this variable, but would refuse the flag.
             - name: SYNOD_MAX_MEMORY_PERCENT
               value: {{ $values.maxMemoryPercent | default 90 | quote }}
             {{- if not (has "SYNOD_CACHE_BYTES" $ownVariables) }}

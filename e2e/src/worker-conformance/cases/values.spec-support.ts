@@ -36,14 +36,11 @@ export const VALUE_CASES = {
   },
 
   surplus: {
-    claim: 'a call whose payloads are too large together stores some of them, also in a cluster that takes no batches',
+    claim: 'a call whose payloads are too large together stores some of them',
     async check(fixture) {
-      for (const ignoresBatches of [false, true]) {
-        fixture.relay.values.ignoresBatches = ignoresBatches;
-        const payloads = Array.from({ length: 40 }, (_, index) => `${ignoresBatches} ${index}`.padEnd(60_000, '.'));
-        const job = await ScriptedJob.submit(fixture, [{ callAll: 'echoes', handler: 'echo', payloads }]);
-        expect(await job.result()).toEqual([payloads]);
-      }
+      const payloads = Array.from({ length: 40 }, (_, index) => String(index).padEnd(60_000, '.'));
+      const job = await ScriptedJob.submit(fixture, [{ callAll: 'echoes', handler: 'echo', payloads }]);
+      expect(await job.result()).toEqual([payloads]);
     },
   },
 

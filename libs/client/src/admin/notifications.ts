@@ -57,7 +57,7 @@ export class Notifications {
   /** Creates or replaces a notification. Setting the same definition again changes nothing. */
   async set(name: string, spec: NotificationSpec, options: CallOptions = {}): Promise<NotificationChange> {
     const request = setNotificationRequest(name, spec);
-    return this.calls.changeOnce(
+    return this.calls.change(
       ({ notifications }, once) => callUnary(notifications, 'setNotification', request, once),
       options,
     );

@@ -42,8 +42,7 @@ export class QueuesClient {
 
   /**
    * Replaces all of a queue's settings, and resolves with the queue's new revision. A paused queue stays paused. If
-   * `ifRevision` is set and the queue has a different revision, the call rejects with `aborted`. Below feature level 18,
-   * that can follow a change that succeeded, because a retry may see the revision that the first try created.
+   * `ifRevision` is set and the queue has a different revision, the call rejects with `aborted`.
    */
   async set(
     queue: string,
@@ -125,7 +124,7 @@ export class QueuesClient {
    * Replaces all limits of one limit key, and resolves with the key's new revision. They may be higher or lower than
    * the queue's limits for each key. A paused key stays paused.
    * @throws SynodClientError `aborted` if `ifRevision` is set and the key has a different revision, and
-   * `failedPrecondition` if the queue has no `maxRunningPerKey` or the cluster is below feature level 18
+   * `failedPrecondition` if the queue has no `maxRunningPerKey`
    */
   async setKey(
     queue: string,

@@ -8,7 +8,7 @@ import { abortedError, clientError, type SynodClientError } from '../errors.js';
 import { isRetryable, isTimeout, isUnreachable, mayHaveTakenEffect, toClientError } from './faults.js';
 import { LargeCalls } from './large-calls.js';
 import { diagnose } from './no-answer.js';
-import { NO_STAMP, Stamps } from './stamps.js';
+import { Stamps } from './stamps.js';
 import { Write } from './write.js';
 
 /**
@@ -56,10 +56,10 @@ export interface TryOptions extends CallOptions {
   /** If set, the first try waits for a permit. The wait counts against the call's deadline, not the try's timeout. */
   readonly firstTries?: ConcurrencyLimiter | undefined;
   /**
-   * If false, a cheap request first finds a coordinator that responds. Unless the cluster recognizes the tries of a
-   * write, the call then ends after a failed try that may have taken effect. Defaults to true.
+   * If true, a write first fetches a new stamp, which finds a coordinator that responds. A write with a long timeout
+   * would otherwise spend that time on a coordinator that hangs.
    */
-  readonly isRepeatable?: boolean;
+  readonly probesFirst?: boolean;
 }
 
 export interface CallsSettings {
@@ -103,7 +103,7 @@ export class Calls {
    */
   async withFailover<Answer>(
     once: Once<Answer>,
-    { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0, firstTries, isRepeatable = true }: TryOptions = {},
+    { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0, firstTries, probesFirst }: TryOptions = {},
     write?: Write,
   ): Promise<Answer> {
     const outage = this.outage(deadlineMs);
@@ -125,7 +125,7 @@ export class Calls {
         if (signal?.aborted) throw abortedError(signal);
         coordinator = this.channels.current();
         if (write?.isInDoubt === false) {
-          let stamp = isRepeatable ? this.stamps.take(triedAtMs) : undefined;
+          let stamp = probesFirst ? undefined : this.stamps.take(triedAtMs);
           if (stamp === undefined) {
             const fetchMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, 0);
             stamp = await unlessAborted(this.stamps.fetch(coordinator, fetchMs), signal);
@@ -135,11 +135,9 @@ export class Calls {
           }
           write.stamp = stamp;
         }
-        const identity = write?.identity;
-        const neededMs = isRepeatable || identity !== undefined ? enoughMs : deadlineMs;
-        const tryMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, neededMs);
+        const tryMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, enoughMs);
         isSent = true;
-        const answer = await unlessAborted(once(coordinator, { deadlineMs: tryMs, identity }), signal);
+        const answer = await unlessAborted(once(coordinator, { deadlineMs: tryMs, identity: write?.identity }), signal);
         this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
         this.answered();
         return answer;
@@ -154,7 +152,6 @@ export class Calls {
         if (write?.isInDoubt && endTry === releaseFirstPermit) write.releaseTurn ??= endTry;
         else endTry?.();
       }
-      if (!isRepeatable && write?.isInDoubt && write.stamp === NO_STAMP) throw fault;
       if (fault.facts.reason === 'RECALL_UNANSWERED' && this.time.monotonicMs() - triedAtMs >= FIRST_TRY_MS / 2) {
         // The coordinator is healthy, and has spent the try waiting for a worker. Ask it again at once: during a pause,
         // the job could come back from that worker and start unchanged.
@@ -178,8 +175,8 @@ export class Calls {
   }
 
   /**
-   * Like `withFailover`, for a write. `once` must send the identity that it is given. From feature level 18, the write
-   * then takes effect at most once, and never after this call has ended, unless its error says that it may.
+   * Like `withFailover`, for a write. `once` must send the identity that it is given. The write then takes effect at
+   * most once, and never after this call has ended, unless its error says that it may.
    * @throws SynodClientError
    */
   async write<Answer>(once: Once<Answer>, options: TryOptions, idempotencyKey?: string): Promise<Answer> {
@@ -195,21 +192,11 @@ export class Calls {
   }
 
   /**
-   * Like `write`, with the timeouts of `patiently`. Use it for a write that may be slow, or whose repeat gets a
-   * misleading response from an older cluster, such as "unchanged", "not found" or a revision mismatch.
+   * Like `write`, with the timeouts of `patiently`. Use it for a write that may be slow.
    * @throws SynodClientError
    */
   change<Answer>(once: Once<Answer>, options: TryOptions): Promise<Answer> {
     return this.write(once, this.withPatience(options));
-  }
-
-  /**
-   * Like `change`, for a write that would do harm if it took effect twice. An older cluster gets the write again only
-   * after a try that certainly had no effect.
-   * @throws SynodClientError
-   */
-  changeOnce<Answer>(once: Once<Answer>, options: TryOptions): Promise<Answer> {
-    return this.write(once, { ...this.withPatience(options), isRepeatable: false });
   }
 
   /**

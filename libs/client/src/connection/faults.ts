@@ -1,12 +1,8 @@
 import { RpcSetupError, toRpcError } from '@synod/rpc';
 import type { StatusName } from '@synod/wire';
-import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL } from '@synod/wire';
 import { clientError, SynodClientError, type SynodClientErrorCode } from '../errors.js';
 
-const NEEDED_FEATURES = {
-  [NEEDS_SECRETS_LABEL]: 'secrets',
-  [NEEDS_PARTS_LABEL]: 'workflows, arrays, resources and constraints',
-};
+const UPGRADE_ADVICE = 'the cluster is too old: upgrade it to version 0.8 or later, without --feature-level-max';
 
 const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
   // A coordinator that shuts down ends its open calls with CANCELLED, so treat that status as `unavailable`.
@@ -40,12 +36,11 @@ export function toClientError(error: unknown): SynodClientError {
   if (error instanceof RpcSetupError) return clientError('invalidArgument', error.message, { cause: error });
   const { facts, message } = toRpcError(error);
   const { reason, violations, retryAfterMs } = facts;
-  for (const [label, what] of Object.entries(NEEDED_FEATURES)) {
-    if (!violations?.some(({ field }) => field.endsWith(`worker_labels["${label}"]`))) continue;
-    const tooOld = `this coordinator is too old to support ${what}, and has accepted nothing: upgrade the cluster`;
-    return clientError('failedPrecondition', tooOld, { reason: 'FEATURE_LEVEL_TOO_LOW', cause: error });
+  if (facts.status === 'UNIMPLEMENTED' && reason === '') {
+    return clientError('unimplemented', `${UPGRADE_ADVICE}, or check that the address is a coordinator's`, {
+      cause: error,
+    });
   }
-  if (reason === 'FEATURE_LEVEL_TOO_LOW' && message.includes('HandlerTask.payloadRef')) return tooOldForValues(error);
   return clientError(codeOf(facts.status, reason, message), message, {
     reason,
     violations,
@@ -55,10 +50,9 @@ export function toClientError(error: unknown): SynodClientError {
   });
 }
 
-export function tooOldForValues(cause: unknown): SynodClientError {
-  const message =
-    'this cluster is too old to store large values: upgrade all coordinators, and give them --value-store';
-  return clientError('failedPrecondition', message, { reason: 'FEATURE_LEVEL_TOO_LOW', cause });
+/** The error for a cluster that has turned out to be older than this library supports. */
+export function clusterTooOld(code: SynodClientErrorCode): SynodClientError {
+  return clientError(code, UPGRADE_ADVICE, { reason: 'FEATURE_LEVEL_TOO_LOW' });
 }
 
 function codeOf(status: StatusName, reason: string, message: string): SynodClientErrorCode {
@@ -110,6 +104,7 @@ const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
   'CONNECT_TIMEOUT',
   'SIGNING_IN',
   'WRITE_EXPIRED',
+  'FEATURE_LEVEL_TOO_LOW',
 ]);
 
 /** Whether the request may have taken effect on the cluster, even though the call ended with this error. */

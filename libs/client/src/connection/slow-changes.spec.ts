@@ -1,7 +1,8 @@
-import { createRpcServer, rpcError, unary } from '@synod/rpc';
+import { createRpcServer, unary } from '@synod/rpc';
 import { STEPPED_TIME } from '@synod/testkit';
 import { services } from '@synod/wire';
 import { SynodClient } from '../client.js';
+import { serveStamps } from '../fake-coordinator.spec-support.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
@@ -12,7 +13,7 @@ function methodsOf({ service }: { readonly service: unknown }): string[] {
   return Object.values(service as Record<string, { originalName: string }>).map((it) => it.originalName);
 }
 
-it('a change that a coordinator is slow to answer is sent once, so that it does not find itself done', async () => {
+it('a change that a coordinator is slow to answer is sent only once', async () => {
   const asked: string[] = [];
   const server = createRpcServer({ security: { insecure: false }, reflection: false });
   for (const service of [
@@ -23,7 +24,6 @@ it('a change that a coordinator is slow to answer is sent once, so that it does 
   ]) {
     const slowly = (method: string) =>
       unary(async () => {
-        if (method === 'listSchedules') return {};
         asked.push(method);
         await new Promise((resolve) => setTimeout(resolve, SLOW_MS));
         return {};
@@ -31,12 +31,12 @@ it('a change that a coordinator is slow to answer is sent once, so that it does 
     const methods = methodsOf(service);
     server.addService(service, Object.fromEntries(methods.map((method) => [method, slowly(method)])) as never);
   }
+  serveStamps(server);
   const client = new SynodClient({ addresses: [await server.listen('127.0.0.1:0')] });
   try {
     const { schedules, queues, notifications } = client;
     const changes = {
       setSchedule: schedules.set('s', { cron: '* * * * *', job: { exec: { command: 'true' } } }),
-      pauseSchedule: schedules.pause('s', { ifRevision: 1 }),
       resumeSchedule: schedules.resume('s', { ifRevision: 2 }),
       deleteSchedule: schedules.delete('s'),
       setQueue: queues.set('q', { maxRunning: 1 }, { ifRevision: 1 }),
@@ -48,27 +48,6 @@ it('a change that a coordinator is slow to answer is sent once, so that it does 
     };
     await Promise.all(Object.values(changes));
     expect(asked.sort()).toEqual(Object.keys(changes).sort());
-  } finally {
-    client.close();
-    await server.stop(0);
-  }
-});
-
-it('a retry is sent again after a refusal, but not after a failure that may have taken effect', async () => {
-  const reasons: ('NO_LEADER' | 'OUTCOME_UNKNOWN')[] = ['NO_LEADER', 'OUTCOME_UNKNOWN'];
-  const retryJob = jest.fn(() => Promise.reject(rpcError('UNAVAILABLE', reasons.shift() ?? 'NO_LEADER', 'not now')));
-  const server = createRpcServer({ security: { insecure: false }, reflection: false });
-  for (const service of [services.JobService, services.ScheduleService]) {
-    const handlers = methodsOf(service).map((method) => [
-      method,
-      unary(method === 'retryJob' ? retryJob : () => Promise.resolve({})),
-    ]);
-    server.addService(service, Object.fromEntries(handlers) as never);
-  }
-  const client = new SynodClient({ addresses: [await server.listen('127.0.0.1:0')] });
-  try {
-    await expect(client.retry('j')).rejects.toThrow('may have taken effect');
-    expect(retryJob).toHaveBeenCalledTimes(2);
   } finally {
     client.close();
     await server.stop(0);

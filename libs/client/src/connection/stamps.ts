@@ -1,10 +1,10 @@
 import type { Clock } from '@synod/base';
 import { callUnary } from '@synod/rpc';
 import type { Coordinator } from './channels.js';
-import { toClientError } from './faults.js';
+import { clusterTooOld } from './faults.js';
 
-/** What a cluster below feature level 18 has instead of a stamp. Its writes have no identity. */
-export const NO_STAMP = '0';
+/** What a cluster sends while its feature level is too low for writes with an identity. */
+const NO_STAMP = '0';
 
 /** How long new writes use one stamp. The older a write's stamp is, the sooner a busy cluster refuses its retries. */
 const FRESH_FOR_MS = 5_000;
@@ -28,7 +28,7 @@ export class Stamps {
 
   /** Returns the stamp for a new write, or undefined if one must be fetched. No write overtakes one that is fetching. */
   take(nowMs: number): string | undefined {
-    if (this.latest !== NO_STAMP) this.writesLeft -= 1;
+    this.writesLeft -= 1;
     return nowMs < this.freshUntilMs && this.writesLeft > 0 && this.request === undefined ? this.latest : undefined;
   }
 
@@ -45,7 +45,7 @@ export class Stamps {
     return stamp;
   }
 
-  /** Takes the stamp that a stream has sent with its answers. Older coordinators send none. */
+  /** Takes the stamp that a stream has sent with its answers. */
   received(stamp: string): void {
     if (stamp !== '' && stamp !== NO_STAMP) this.keep(stamp);
   }
@@ -63,11 +63,10 @@ export class Stamps {
   }
 }
 
+/** Every write starts here, so a cluster that could apply it twice, or ignore one of its fields, never gets it. */
 async function askForStamp({ cluster }: Coordinator, deadlineMs: number): Promise<string> {
-  try {
-    return (await callUnary(cluster, 'getStamp', {}, { deadlineMs })).stamp;
-  } catch (error) {
-    if (toClientError(error).code === 'unimplemented') return NO_STAMP;
-    throw error;
-  }
+  const { stamp } = await callUnary(cluster, 'getStamp', {}, { deadlineMs });
+  // The error is temporary, because a new cluster raises its feature level a moment after its start.
+  if (stamp === NO_STAMP) throw clusterTooOld('unavailable');
+  return stamp;
 }

@@ -8,8 +8,8 @@ interface PageRequest {
 }
 
 /**
- * Returns the responses that make up a list whose pages are optional. Older coordinators refuse a request for a page,
- * so pages are asked for only if the list doesn't fit one response.
+ * Returns the responses that make up a list whose pages are optional. One response is faster, and shows a single
+ * moment, so pages are asked for only if the list doesn't fit one response.
  */
 export async function wholeList<Response extends { readonly nextPageToken: string }>(
   ask: (page: PageRequest) => Promise<Response>,

@@ -26,12 +26,12 @@ afterEach(async () => {
   await server.stop(0);
 });
 
-/** Connects `client` to a coordinator that fails the first tries with `faults`, and counts its stamps up from 100. */
-async function connect(faults: readonly RpcError[], { givesStamps = true } = {}) {
+/** Connects `client` to a coordinator that fails the first tries with `faults`, and counts its stamps up. */
+async function connect(faults: readonly RpcError[], { givesStamps = true, firstStamp = 100 } = {}) {
   /** The stamp and the number of each try. */
   const tries: string[] = [];
   const ids = new Set<unknown>();
-  let stamp = 100;
+  let stamp = firstStamp;
   const write = unary((_request: unknown, { metadata }: CallContext) => {
     const [id, ...stampAndNumber] = WRITE_HEADERS.flatMap((header) => metadata.get(header));
     ids.add(id);
@@ -100,13 +100,10 @@ it.each([
   expect(tries).toHaveLength(2);
 });
 
-it.each([
-  ['definite if the cluster gives stamps', true, undefined],
-  ['not definite on an older cluster', false, true],
-])('the refusal of a retry is %s', async (_, givesStamps, mayHaveTakenEffect) => {
-  await connect([UNKNOWN, NOT_FOUND], { givesStamps });
+it('the refusal of a retry is definite', async () => {
+  await connect([UNKNOWN, NOT_FOUND]);
   const facts = await failureOf(client.cancel('j1'));
-  expect([facts?.code, facts?.mayHaveTakenEffect]).toEqual(['notFound', mayHaveTakenEffect]);
+  expect([facts?.code, facts?.mayHaveTakenEffect]).toEqual(['notFound', undefined]);
 });
 
 it('a refusal is not definite if a later try has an unknown outcome', () => {
@@ -132,16 +129,28 @@ it('the retries of a burst go before its further writes', async () => {
   expect(tries[512]).toBe('100 2');
 });
 
-it('the retry of a job is resent if the cluster gives stamps', async () => {
+it('the retry of a job is resent after an unknown outcome', async () => {
   const { tries } = await connect([UNKNOWN]);
   await client.retry('j1');
   expect(tries).toEqual(['100 1', '100 2']);
 });
 
-it('an older cluster gets no identity, and the retry of a job only once', async () => {
-  const { tries } = await connect([UNKNOWN], { givesStamps: false });
-  expect(await failureOf(client.retry('j1'))).toMatchObject({ mayHaveTakenEffect: true });
-  expect(tries).toEqual(['']);
+it('a cluster that lacks the call for stamps gets no write, and is asked to upgrade', async () => {
+  const { tries } = await connect([], { givesStamps: false });
+  const submitter = client.submitter();
+  for (const write of [() => client.retry('j1'), () => client.submit(JOB), () => submitter.submit(JOB)]) {
+    await expect(write()).rejects.toMatchObject({
+      code: 'unimplemented',
+      message: expect.stringContaining('upgrade') as string,
+    });
+  }
+  expect(tries).toEqual([]);
+});
+
+it('a write waits while a new cluster has not raised its feature level, and still gives the stamp 0', async () => {
+  const { tries } = await connect([], { firstStamp: 0 });
+  await client.cancel('j1');
+  expect(tries).toEqual(['1 1']);
 });
 
 it("a submission keeps its stamp when it leaves the stream, and the next one takes the stream's newest", async () => {

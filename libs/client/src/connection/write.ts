@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { WriteIdentity } from '@synod/rpc';
 import { clientError, type SynodClientError, type SynodClientErrorCode } from '../errors.js';
 import { mayHaveTakenEffect } from './faults.js';
-import { NO_STAMP, type Stamps } from './stamps.js';
+import type { Stamps } from './stamps.js';
 
 /** A coordinator answers a retry with one of these codes only once no earlier try can take effect. */
 const DEFINITE_CODES: ReadonlySet<SynodClientErrorCode> = new Set([
@@ -15,8 +15,8 @@ const DEFINITE_CODES: ReadonlySet<SynodClientErrorCode> = new Set([
 
 /** The tries of one write, which the cluster lets take effect at most once (ADR 0103). */
 export class Write {
-  /** It must not change while the write is in doubt. */
-  stamp = NO_STAMP;
+  /** Set before the first try. It must not change while the write is in doubt. */
+  stamp = '';
   /** Set while the write keeps the permit of its first try. */
   releaseTurn: (() => void) | undefined;
   private readonly id = randomUUID();
@@ -35,10 +35,9 @@ export class Write {
     return this.doubtfulTries > 0;
   }
 
-  /** The identity of the next try. Undefined if the cluster gives no stamps. */
-  get identity(): WriteIdentity | undefined {
-    const { id, stamp } = this;
-    return stamp === NO_STAMP ? undefined : { id, stamp, tryNumber: this.doubtfulTries + 1 };
+  /** The identity of the next try. */
+  get identity(): WriteIdentity {
+    return { id: this.id, stamp: this.stamp, tryNumber: this.doubtfulTries + 1 };
   }
 
   /** Records a try that was sent and has failed. Returns false if no further try could learn the write's outcome. */
@@ -47,7 +46,7 @@ export class Write {
       this.doubtfulTries += 1;
       this.isRefused = false;
     } else if (DEFINITE_CODES.has(fault.code) && fault.facts.reason !== 'OVERLOADED') {
-      this.isRefused = this.stamp !== NO_STAMP;
+      this.isRefused = true;
     }
     if (fault.facts.reason !== 'WRITE_EXPIRED') return fault.facts.reason !== 'WRITE_ANSWER_UNKNOWN';
     this.stamps.refused(this.stamp);

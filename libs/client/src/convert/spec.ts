@@ -1,4 +1,4 @@
-import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
+import { readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
 import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import type { Job, StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
 import { HAS_DEFAULT_DUPLICATE_POLICY } from '../submit/job-options.js';
@@ -42,13 +42,7 @@ export function givenSpec(spec: JobSpec): GivenJobSpec {
     Number(given.workflow !== undefined) +
     Number(given.wait !== undefined);
   if (tasks !== 1) throw invalid('task', 'must be exactly one of `exec`, `http`, `handler` and `workflow`');
-  const needed = needsPartsLabel(given) ? NEEDS_PARTS_LABEL : usesSecrets(given) ? NEEDS_SECRETS_LABEL : undefined;
-  return needed === undefined ? given : { ...given, workerLabels: { ...given.workerLabels, [needed]: '' } };
-}
-
-function needsPartsLabel({ workflow, array, broadcast, resources, constraints }: GivenJobSpec): boolean {
-  if ((workflow ?? array) !== undefined || broadcast === true) return true;
-  return (resources !== undefined && Object.keys(resources).length > 0) || (constraints?.length ?? 0) > 0;
+  return given;
 }
 
 function givenWorkflow(workflow: WorkflowTaskSpec): GivenJobSpec['workflow'] {
@@ -60,13 +54,6 @@ function givenWorkflow(workflow: WorkflowTaskSpec): GivenJobSpec['workflow'] {
     return { ...step, job: within(`${field}.job`, () => givenSpec(step.job)) };
   });
   return { ...workflow, steps: given };
-}
-
-function usesSecrets({ exec, http, handler }: GivenJobSpec): boolean {
-  if (handler) return handler.secretPayload === true;
-  const marked = exec?.secretEnv ?? http?.secretHeaders ?? [];
-  const files = Object.keys((exec ?? http)?.secrets ?? {});
-  return marked.length + files.length > 0 || (exec?.secretStdin ?? http?.secretBody) === true;
 }
 
 /**

@@ -66,9 +66,7 @@ export async function changeJob(calls: Calls, jobId: string, change: CallOptions
     ...(keptOutput && { keptOutput: [...keptOutput] }),
     ...(fencingToken && { fencingToken }),
   };
-  // On an older cluster, a resent request could empty the journal again, after the job has recorded new steps.
-  const send = fresh ? 'changeOnce' : 'change';
-  await calls[send](({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
+  await calls.change(({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
 }
 
 function payloadBytes(payload: Uint8Array | undefined, json: unknown): Uint8Array | undefined {

@@ -107,7 +107,7 @@ export class JobSets {
     const patiently = { ...options, enoughMs: Math.floor((options.deadlineMs ?? this.calls.deadlineMs) / 2) };
     const answer = await (rest.dryRun
       ? this.calls.withFailover(send, patiently)
-      : this.calls.changeOnce(send, patiently));
+      : this.calls.change(send, { ...patiently, probesFirst: true }));
     if (answer.result === null) return NOTHING;
     const { jobIds, skipped, more, nextCursor } = answer.result;
     return { jobIds, skipped, more, ...(nextCursor !== undefined && { nextCursor }) };

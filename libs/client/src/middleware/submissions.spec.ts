@@ -1,5 +1,5 @@
 import type { SynodClient } from '../client.js';
-import { invalid } from '../convert/checks.js';
+import { clientError } from '../errors.js';
 import { Submitter } from '../submit/submitter.js';
 import { TestClient } from '../testing.js';
 import type { JobSpec } from '../types.js';
@@ -62,7 +62,7 @@ describe('middleware around submissions', () => {
     const sent: unknown[] = [];
     async function send(jobs: readonly JobSpec[]): Promise<string[]> {
       sent.push(jobs.map(({ labels }) => labels));
-      if (sent.length === 1) throw invalid('specs', 'take 4190388 bytes as stored');
+      if (sent.length === 1) throw clientError('invalidArgument', 'too large', { reason: 'REQUEST_TOO_LARGE' });
       return ['j1', 'j2'];
     }
     const specs = [echo.job(), echo.job(1, { labels: { tenant: 'own' } })];

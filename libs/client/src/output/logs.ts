@@ -24,8 +24,8 @@ export async function* readLogs(
   jobId: string,
   options: LogOptions,
 ): AsyncGenerator<LogChunk, void, undefined> {
-  const { follow = false, lossless = false, signal } = options;
-  let { children = true, cursor = '' } = options;
+  const { follow = false, lossless = false, children = true, signal } = options;
+  let { cursor = '' } = options;
   const outage = calls.outage(follow ? Infinity : calls.deadlineMs);
   const reached = new ReachedOutput(options.attempt ?? options.fromAttempt ?? 0, options.positions);
   let incompleteSinceMs: number | undefined;
@@ -60,11 +60,6 @@ export async function* readLogs(
       await outage.pause(signal);
     } catch (error) {
       const fault = toClientError(error);
-      // The first 0.2 release refuses to be asked for child jobs, but still serves the job's own output.
-      if (fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW' && children && cursor === '') {
-        children = false;
-        continue;
-      }
       // "Not found" may only mean that this coordinator is behind and hasn't seen the new job yet. `getJob` always
       // reads up-to-date state, so it throws only if the job really doesn't exist.
       if (fault.code === 'notFound') await getJob(calls, jobId, { signal });

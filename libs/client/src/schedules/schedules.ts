@@ -162,10 +162,8 @@ export class Schedules {
     { reason = '', ifRevision, ...options }: RevisionOptions & { readonly reason?: string } = {},
   ): Promise<ChangeWarnings> {
     const request = { ...atRevision(scheduleId, ifRevision), reason };
-    // Pausing may be urgent, so use `write`, which soon retries on another coordinator. With `ifRevision`, use
-    // the more patient `change` instead. On an older cluster, a retry fails if the first try has changed the revision.
-    const how = ifRevision === undefined ? 'write' : 'change';
-    const { warnings } = await this.calls[how](
+    // Pausing may be urgent, so use `write`, which soon retries on another coordinator.
+    const { warnings } = await this.calls.write(
       ({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once),
       options,
     );
@@ -199,7 +197,7 @@ export class Schedules {
       callUnary(schedules, 'triggerSchedule', request, once);
     const response = await (idempotencyKey
       ? this.calls.write(send, options, idempotencyKey)
-      : this.calls.changeOnce(send, options).catch(adviseOnLedger(scheduleId)));
+      : this.calls.change(send, options).catch(adviseOnLedger(scheduleId)));
     return readTriggerScheduleResponse(response);
   }
 

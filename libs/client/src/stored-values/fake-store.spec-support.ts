@@ -1,18 +1,26 @@
 import {
+  acceptStream,
   bidi,
   clientStream,
-  closed,
   createRpcServer,
+  encodeStatus,
   messagesOf,
   rpcError,
   serverStream,
+  toRpcError,
   unary,
   unimplemented,
 } from '@synod/rpc';
 import type { RpcError, RpcServer } from '@synod/rpc';
 import { methodShape, services } from '@synod/wire';
-import type { WireUploadValueRequest } from '@synod/wire';
+import type {
+  WireSubmission,
+  WireSubmissionAnswerInput,
+  WireSubmitStreamRequest,
+  WireUploadValueRequest,
+} from '@synod/wire';
 import { SynodClient } from '../client.js';
+import { serveStamps } from '../fake-coordinator.spec-support.js';
 import { refOf } from './large-payloads.js';
 
 const CHUNK_BYTES = 100_000;
@@ -35,9 +43,10 @@ export class FakeStore {
   private readonly server: RpcServer = createRpcServer({ security: { insecure: false }, reflection: false });
   private client: SynodClient | undefined;
 
-  async start({ knowsValues = true, hasStream = false } = {}): Promise<SynodClient> {
-    for (const name of ['JobService', 'ScheduleService', 'DefinitionService'] as const) this.record(name, hasStream);
-    if (knowsValues) this.serveValues();
+  async start(): Promise<SynodClient> {
+    for (const name of ['JobService', 'ScheduleService', 'DefinitionService'] as const) this.record(name);
+    this.serveValues();
+    serveStamps(this.server);
     this.client = new SynodClient({ addresses: [await this.server.listen('127.0.0.1:0')] }, { minTryMs: 30_000 });
     return this.client;
   }
@@ -55,7 +64,7 @@ export class FakeStore {
     };
   }
 
-  private record(service: 'JobService' | 'ScheduleService' | 'DefinitionService', hasStream: boolean): void {
+  private record(service: 'JobService' | 'ScheduleService' | 'DefinitionService'): void {
     const methods: Record<string, { requestStream: boolean; responseStream: boolean }> = services[service].service;
     const handlers = Object.entries(methods).map(([method, { requestStream, responseStream }]) => {
       const handler = unary((request: object) => {
@@ -64,11 +73,32 @@ export class FakeStore {
         return this.responses[method] ?? {};
       });
       const key = method.charAt(0).toLowerCase() + method.slice(1);
-      // A submitter opens its stream even if it sends every batch in a call of its own.
-      if (method === 'SubmitStream' && hasStream) return [key, bidi((stream) => closed(stream.resume()))];
+      if (method === 'SubmitStream') return [key, this.submitStream];
       return [key, requestStream || responseStream ? unimplemented : handler];
     });
     this.server.addService(services[service], Object.fromEntries(handlers) as never);
+  }
+
+  private readonly submitStream = bidi<WireSubmitStreamRequest, object>((stream) => {
+    acceptStream(stream);
+    stream.on('data', ({ submissions }: WireSubmitStreamRequest) => {
+      const answers = submissions.map((submission) => this.answer(submission));
+      // An end without a job tells a caller that waits to fetch the job.
+      stream.write({ answers, ends: submissions.map(({ requestId }) => ({ requestId })) });
+    });
+    stream.on('end', () => stream.end());
+  });
+
+  /** Records a submission on the stream as the SubmitJob call that it stands for. */
+  private answer({ requestId, specs }: WireSubmission): WireSubmissionAnswerInput {
+    const request = { spec: specs[0] };
+    this.requests.push({ message: 'SubmitJobRequest', request });
+    try {
+      this.onRequest(request);
+      return { requestId, jobIds: specs.map(() => 'j1') };
+    } catch (error) {
+      return { requestId, error: encodeStatus(toRpcError(error).facts) };
+    }
   }
 
   private serveValues(): void {

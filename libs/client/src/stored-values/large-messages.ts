@@ -7,7 +7,7 @@ import { toClientError } from '../connection/faults.js';
 import type { ValueRef } from '../generated/api-types.js';
 import type { OutgoingMessage, Recipient } from '../jobs/messages.js';
 import { unlessThrown } from '../values/text-of.js';
-import { uploadValue } from './transfers.js';
+import { lacksValueStore, uploadValue } from './transfers.js';
 
 /**
  * Returns a message's data if it has to be uploaded. No coordinator reads such data, so it is checked here.
@@ -29,8 +29,8 @@ export async function uploadData(calls: Calls, data: Uint8Array, options: CallOp
   try {
     return await uploadValue(calls, data, options);
   } catch (error) {
-    const { facts, message } = toClientError(error);
-    if (facts.reason !== 'NO_VALUE_STORE' && facts.reason !== 'FEATURE_LEVEL_TOO_LOW') throw error;
+    if (!lacksValueStore(error)) throw error;
+    const { message } = toClientError(error);
     throw invalid('data', `has ${data.length} bytes; at most ${JOURNAL_VALUE_MAX_BYTES} are allowed. ${message}`);
   }
 }

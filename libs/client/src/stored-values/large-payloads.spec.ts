@@ -18,6 +18,7 @@ const PAYLOAD = randomBytes(PAYLOAD_MAX_BYTES + 1);
 const REF = refOf(PAYLOAD);
 const JOB = { handler: { handler: 'work', payload: PAYLOAD } };
 const MEDIUM = { handler: { handler: 'work', payload: randomBytes(200 * 1024) } };
+const NO_STORE = apiError('NO_VALUE_STORE', 'This cluster has no value store: give the coordinators --value-store.');
 const TOO_LARGE = { field: 'specs', description: 'are too large: submit them in parts', reason: 'JOBS_TOO_LARGE' };
 const workflowOf = (job: typeof JOB): JobSpec => ({
   workflow: { steps: [{ name: 'nested', job: { workflow: { steps: [{ name: 'first', job }] } } }] },
@@ -101,8 +102,8 @@ it('a job holds other jobs only in the fields that the search for large payloads
   expect(fieldsOfType('HandlerTask', 'JobSpec')).toEqual(['JobSpec.handler']);
 });
 
-it.each(WAYS_OUT)('%s sends a %s with references, after %i uploads', async (name, message, uploads, send) => {
-  await send(await store.start({ hasStream: name === 'a submitter' }));
+it.each(WAYS_OUT)('%s sends a %s with references, after %i uploads', async (_, message, uploads, send) => {
+  await send(await store.start());
   const tasks = handlerTasksIn(store.requests.find((sent) => sent.message === message)?.request);
   expect(tasks.length).toBeGreaterThan(0);
   for (const task of tasks) {
@@ -129,16 +130,9 @@ it.each(waysOut(MEDIUM).filter(([name]) => name !== 'a submitter'))(
   },
 );
 
-it('a refusal for size by a coordinator of version 0.5 is recognized by its wording', async () => {
-  const violation = { field: 'specs', description: 'take 5000000 bytes as stored' };
-  store.onRequest = (request) => refuseInlinePayloads(request, violation);
-  const client = await store.start();
-  await client.submitMany([MEDIUM]);
-  expect(store.values.size).toBe(1);
-});
-
 it('without a value store, a refusal for size keeps its violations and names the option', async () => {
-  const client = await store.start({ knowsValues: false });
+  const client = await store.start();
+  store.failWith(NO_STORE);
   store.onRequest = refuseInlinePayloads;
   await expect(client.submitMany([MEDIUM])).rejects.toMatchObject({
     code: 'invalidArgument',
@@ -164,8 +158,9 @@ it.each([
   expect([store.uploads, store.requests.length]).toEqual([0, 0]);
 });
 
-it('an older cluster refuses a large payload with the name of the option', async () => {
-  const client = await store.start({ knowsValues: false });
+it('a cluster without a value store refuses a large payload with the name of the option', async () => {
+  const client = await store.start();
+  store.failWith(NO_STORE);
   const refusal = { code: 'invalidArgument', message: expect.stringContaining('--value-store') as string };
   await expect(client.submit(JOB)).rejects.toMatchObject(refusal);
 });
@@ -193,7 +188,7 @@ it('a schedule that is read and written back keeps its reference without an uplo
 });
 
 it('a submitter keeps a small job behind a large one, and closes only after both', async () => {
-  const client = await store.start({ hasStream: true });
+  const client = await store.start();
   const arrived = new Signal();
   const released = new Signal();
   store.onTransfer = () => {
@@ -210,7 +205,8 @@ it('a submitter keeps a small job behind a large one, and closes only after both
 });
 
 it("a failed upload fails only its own submission among a submitter's jobs", async () => {
-  const submitter = (await store.start({ knowsValues: false, hasStream: true })).submitter();
+  store.failWith(NO_STORE);
+  const submitter = (await store.start()).submitter();
   const small = { handler: { handler: 'small' }, uniqueKey: 'key' };
   const outcomes = await Promise.allSettled([submitter.submit(JOB), submitter.submit(small)]);
   expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);

@@ -18,9 +18,6 @@ type InlineTask = WireHandlerTaskInput & { readonly payload: Uint8Array };
  */
 const INLINE_BUDGETS_BYTES = [2 * 1024 * 1024, PAYLOAD_MAX_BYTES, 0];
 
-/** Matches a refusal of jobs for their size by a coordinator before version 0.6, which gives no reason code. */
-const SIZE_REFUSAL = /\btakes? (more than )?\d+ bytes(;| as stored| with what)/;
-
 /** Returns the indexes of the payloads to store, largest first, so that the others fit the next smaller budget. */
 export function pickSurplus(sizes: readonly number[]): number[] {
   let inlineBytes = sizes.reduce((sum, size) => sum + size, 0);
@@ -66,12 +63,7 @@ export function isSizeRefusal(error: unknown): boolean {
   if (!(error instanceof SynodClientError)) return false;
   const { reason, violations } = error.facts;
   if (reason === 'MESSAGE_TOO_LARGE' || reason === 'REQUEST_TOO_LARGE') return true;
-  return violations.some((violation) => areJobsTooLarge(violation.reason, violation.description));
-}
-
-/** Whether a violation, or the answer to a journal write, refuses jobs for their size. */
-export function areJobsTooLarge(reason: string | undefined, text: string): boolean {
-  return reason ? reason === JOBS_TOO_LARGE : SIZE_REFUSAL.test(text);
+  return violations.some((violation) => violation.reason === JOBS_TOO_LARGE);
 }
 
 /** Returns the total size of the inline payloads that could go to the value store. */

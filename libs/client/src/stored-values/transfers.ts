@@ -5,7 +5,7 @@ import { PAYLOAD_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
 import type { CallOptions, Calls, Outage } from '../connection/calls.js';
 import { checked, invalid } from '../convert/checks.js';
 import { abortedError, type SynodClientError } from '../errors.js';
-import { toClientError, tooOldForValues } from '../connection/faults.js';
+import { toClientError } from '../connection/faults.js';
 import type { ValueRef } from '../generated/api-types.js';
 import { inParallel } from './in-parallel.js';
 
@@ -42,10 +42,9 @@ export function uploadPayloads(calls: Calls, payloads: readonly Uint8Array[], op
   });
 }
 
-/** Whether an upload has failed because the cluster has no value store, or is too old to have one. */
+/** Whether an upload has failed because the cluster has no value store. */
 export function lacksValueStore(error: unknown): boolean {
-  const { reason } = toClientError(error).facts;
-  return reason === 'NO_VALUE_STORE' || reason === 'FEATURE_LEVEL_TOO_LOW';
+  return toClientError(error).facts.reason === 'NO_VALUE_STORE';
 }
 
 /** @throws SynodClientError */
@@ -67,7 +66,7 @@ export async function uploadValue(calls: Calls, bytes: Uint8Array, options: Call
     } catch (error) {
       transfer.end(false);
       outage ??= calls.outage(deadlineMs);
-      await outage.handleFailure(explained(error), coordinator, signal);
+      await outage.handleFailure(error, coordinator, signal);
     }
   }
 }
@@ -131,19 +130,11 @@ async function* receiveWithFailover(
       isComplete = true;
       return;
     } catch (error) {
-      failure = explained(error);
+      failure = toClientError(error);
     } finally {
       transfer.end(isComplete);
     }
     outage ??= calls.outage(retryForMs);
     await outage.handleFailure(failure, transfer.coordinator, signal);
   }
-}
-
-/** Converts the error of a transfer. A coordinator that is too old for values gives no advice of its own. */
-function explained(error: unknown): SynodClientError {
-  const fault = toClientError(error);
-  return fault.code === 'unimplemented' || fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW'
-    ? tooOldForValues(error)
-    : fault;
 }

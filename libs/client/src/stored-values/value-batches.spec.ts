@@ -37,16 +37,6 @@ it.each([
   },
 );
 
-it.each([
-  ['UNIMPLEMENTED', ''],
-  ['FAILED_PRECONDITION', 'FEATURE_LEVEL_TOO_LOW'],
-] as const)('a cluster that refuses a batch with %s gets the payloads one by one', async (status, reason) => {
-  store.batchError = rpcError(status, reason, 'The cluster is too old.');
-  await submitMany(3, 100);
-  expect(store.uploads).toBe(3);
-  expect(store.requests.filter(({ message }) => message === 'SubmitJobsRequest')).toHaveLength(2);
-});
-
 it('a batch for which the store has no room fails the submission, which is not sent again', async () => {
   store.batchError = rpcError('FAILED_PRECONDITION', 'VALUE_BUDGET_EXCEEDED', 'The store is full.');
   await expect(submitMany(3, 100)).rejects.toMatchObject({ facts: { reason: 'VALUE_BUDGET_EXCEEDED' } });

@@ -3,31 +3,31 @@
 import { callUnary } from '@synod/rpc';
 import { VALUE_BATCH_MAX_BYTES, VALUE_BATCH_MAX_VALUES } from '@synod/wire';
 import type { CallOptions, Calls } from '../connection/calls.js';
-import { toClientError } from '../connection/faults.js';
 import { inParallel } from './in-parallel.js';
 import { uploadValue } from './transfers.js';
 
-/** Uploads values of at most 256 KiB each. A cluster before feature level 17 gets them one by one. @throws SynodClientError */
+/** Uploads values of at most 256 KiB each. @throws SynodClientError */
 export function uploadSmallValues(calls: Calls, values: readonly Uint8Array[], options: CallOptions): Promise<void> {
   return uploadInBatches(
     values,
-    (batch) => uploadBatch(calls, batch, options),
+    (batch) =>
+      calls.patiently(
+        (coordinator, once) => callUnary(coordinator.values, 'uploadValues', { values: batch }, once),
+        options,
+      ),
     (value) => uploadValue(calls, value, options),
   );
 }
 
-/** Uploads values in batches. `uploadOne` gets those that fit no batch, and those for which `uploadMany` gives false. */
+/** Uploads values in batches. `uploadOne` gets each value that would be alone in its batch. */
 export async function uploadInBatches(
   values: readonly Uint8Array[],
-  uploadMany: (batch: Uint8Array[]) => Promise<boolean>,
+  uploadMany: (batch: Uint8Array[]) => Promise<unknown>,
   uploadOne: (value: Uint8Array) => Promise<unknown>,
 ): Promise<void> {
-  const leftOver: Uint8Array[] = [];
-  await inParallel(batchesOf(values), async (batch) => {
-    const isStored = batch.length > 1 && (await uploadMany(batch));
-    if (!isStored) leftOver.push(...batch);
-  });
-  await inParallel(leftOver, uploadOne);
+  await inParallel(batchesOf(values), (batch) =>
+    batch.length > 1 ? uploadMany(batch) : uploadOne(batch[0] as Uint8Array),
+  );
 }
 
 function batchesOf(values: readonly Uint8Array[]): Uint8Array[][] {
@@ -44,19 +44,4 @@ function batchesOf(values: readonly Uint8Array[]): Uint8Array[][] {
     }
   }
   return batches;
-}
-
-/** Resolves with false if the cluster is too old for batches. */
-async function uploadBatch(calls: Calls, values: Uint8Array[], options: CallOptions): Promise<boolean> {
-  try {
-    await calls.patiently(
-      (coordinator, once) => callUnary(coordinator.values, 'uploadValues', { values }, once),
-      options,
-    );
-    return true;
-  } catch (error) {
-    const { code, facts } = toClientError(error);
-    if (code === 'unimplemented' || facts.reason === 'FEATURE_LEVEL_TOO_LOW') return false;
-    throw error;
-  }
 }

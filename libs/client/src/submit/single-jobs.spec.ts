@@ -169,13 +169,8 @@ describe('calls of submit', () => {
     expect(result).toEqual({ jobId: 'JobSpec.uniqueKey', replayed: false, duplicate: true });
   });
 
-  it.each([
-    ['on a stream', false],
-    ['to a coordinator without the stream', true],
-  ])('send each job %s as it was at the call, even if the caller then reuses its buffer', async (_way, isOlder) => {
+  it('send each job as it was at the call, even if the caller then reuses its buffer', async () => {
     const client = await clientWith({
-      isOlder,
-      submitJob: ({ spec }) => ({ jobId: String(spec?.exec?.stdin[0]) }),
       submitStream: ({ requestId, specs }) => ({ requestId, jobIds: [String(specs[0]?.exec?.stdin[0])] }),
     });
     const stdin = Buffer.alloc(1);
@@ -186,12 +181,6 @@ describe('calls of submit', () => {
   it('leave a large job to a call of its own', async () => {
     const large = { exec: { command: 'b', stdin: Buffer.alloc(100_000) } };
     expect(await idsOf(await clientWith({}), [job('a'), large, job('c')])).toEqual(['shared-a', 'own-b', 'shared-c']);
-  });
-
-  it('stay at a coordinator without the stream, and use calls of their own', async () => {
-    const client = await clientWith({ isOlder: true, submitJob: (_request, from) => ({ jobId: from.id }) });
-    const [first] = await idsOf(client, [job('a')]);
-    expect(await idsOf(client, ['b', 'c'].map(job))).toEqual([first, first]);
   });
 
   it('move to the leader after a hint, and to another coordinator when the leader dies', async () => {

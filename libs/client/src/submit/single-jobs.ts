@@ -3,7 +3,6 @@ import type { WireSubmitJobResponse } from '@synod/wire';
 import type { CallOptions, Calls, OnceOptions } from '../connection/calls.js';
 import type { Coordinator } from '../connection/channels.js';
 import { LargeCalls } from '../connection/large-calls.js';
-import { SynodClientError } from '../errors.js';
 import { SHORT_WAIT_MS } from '../waiting/wait.js';
 import { decodeSubmission, encodeSubmission } from './encoded-submission.js';
 import type { EncodedSubmission, SingleJobRequest } from './encoded-submission.js';
@@ -19,18 +18,14 @@ import { submitResultOf, type SubmitResult } from './submit-results.js';
  * submissions of one stream, so it always has the next ones at hand.
  */
 const MAX_FIRST_TRIES = 512;
-/** How long a coordinator that lacks the stream is not asked for it again. It may have been upgraded by then. */
-const OLDER_COORDINATOR_MS = 60_000;
 
 /**
  * Sends the jobs of `client.submit` and `client.run`. Each call makes its first try on the client's stream, and keeps
- * its own deadline, signal and retries. Retries, large jobs and jobs for a coordinator before version 0.3 are SubmitJob
- * calls.
+ * its own deadline, signal and retries. Retries and large jobs are SubmitJob calls.
  */
 export class SingleJobs {
   private readonly firstTries = new ConcurrencyLimiter(MAX_FIRST_TRIES);
   private stream: SharedStream | undefined;
-  private older: { readonly address: string; readonly untilMs: number } | undefined;
   private lastRequestId = 0;
   /** The jobs on the stream take turns among themselves, so that they keep their order, and wait for no other call. */
   private readonly largeOnStream: LargeCalls;
@@ -77,25 +72,13 @@ export class SingleJobs {
     { deadlineMs: timeoutMs, identity }: OnceOptions,
     { [STREAMED_END]: streamedEnd }: WithStreamedEnd,
   ): Promise<WireSubmitJobResponse> {
-    const { address } = coordinator;
-    const { channels, time } = this.calls;
-    const startedAtMs = time.monotonicMs();
-    if (this.older?.address !== address || startedAtMs >= this.older.untilMs) {
-      try {
-        const { response, end } = await this.streamTo(coordinator).submit(submission, timeoutMs, identity?.stamp);
-        const job = end?.catch(() => {
-          channels.moveOnFrom(coordinator);
-          return null;
-        });
-        if (streamedEnd && job) streamedEnd.expected = { jobId: response.jobId, job };
-        return response;
-      } catch (error) {
-        if (!(error instanceof SynodClientError) || error.code !== 'unimplemented') throw error;
-        this.older = { address, untilMs: startedAtMs + OLDER_COORDINATOR_MS };
-      }
-    }
-    const deadlineMs = timeoutMs - (time.monotonicMs() - startedAtMs);
-    return callUnary(coordinator.jobs, 'submitJob', decodeSubmission(submission), { deadlineMs, identity });
+    const { response, end } = await this.streamTo(coordinator).submit(submission, timeoutMs, identity?.stamp);
+    const job = end?.catch(() => {
+      this.calls.channels.moveOnFrom(coordinator);
+      return null;
+    });
+    if (streamedEnd && job) streamedEnd.expected = { jobId: response.jobId, job };
+    return response;
   }
 
   private streamTo(coordinator: Coordinator): SharedStream {

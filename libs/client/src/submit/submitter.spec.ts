@@ -185,7 +185,7 @@ describe('submitter', () => {
     const client = await clientWith(1, {
       submitStream: ({ requestId, specs }) => ({ requestId, jobIds: specs.map(({ exec }) => `job-${exec?.command}`) }),
       submitJobs() {
-        throw rpcError('UNIMPLEMENTED', '', 'The server does not implement the method');
+        throw rpcError('FAILED_PRECONDITION', 'FEATURE_LEVEL_TOO_LOW', 'This coordinator is too old.');
       },
     });
     const submitter = client.submitter();

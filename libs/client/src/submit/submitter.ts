@@ -15,7 +15,6 @@ import { required } from '../convert/checks.js';
 import { specsToWire } from '../convert/spec.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { isOverQueueCap, isRetryable, toClientError } from '../connection/faults.js';
-import { NO_STAMP } from '../connection/stamps.js';
 import { unknownOutcomeError, Write } from '../connection/write.js';
 import { submitWithMiddleware, type SubmitMiddleware } from '../middleware/submissions.js';
 import { generateKey } from './own-keys.js';
@@ -97,8 +96,8 @@ interface Batch {
   /** The estimated size of all units. */
   readonly bytes: number;
   /**
-   * False if a job uses a field that the first 0.2 release doesn't have. An older coordinator would ignore that field
-   * in a stream, so the batch is sent as a call of its own, which such a coordinator refuses.
+   * False if the batch is ordered, or uses a field that a coordinator may not know (ADR 0025). This stream would let the
+   * coordinator ignore that field, so the batch is sent as a call of its own.
    */
   readonly isStreamed: boolean;
   /**
@@ -353,7 +352,7 @@ export class Submitter {
     for (const batch of batches) {
       if (!batch.isStreamed) continue;
       if (!batch.write.isInDoubt) batch.write.stamp = this.calls.stamps.latest;
-      const { stamp = NO_STAMP, tryNumber = 0 } = batch.write.identity ?? {};
+      const { stamp, tryNumber } = batch.write.identity;
       if (message?.stamp !== stamp || message.tryNumber !== tryNumber || bytes + batch.bytes > MAX_BUNDLE_BYTES) {
         if (message !== undefined) stream.write(message);
         message = { submissions: [], stamp, tryNumber };
@@ -384,9 +383,8 @@ export class Submitter {
     this.nextRequest += 1;
     const first = units[0] as Unit;
     const mayNeedStore = first.bytes > MAX_INLINE_BYTES && movableBytes(first.specs) > MAX_INLINE_BYTES;
-    const isStreamed = !mayNeedStore && units.every(({ specs }) => addedFieldsIn('Submission', { specs }).length === 0);
-    const isOrdered =
-      mayNeedStore || (!isStreamed && units.some(({ specs }) => specs.some(({ uniqueKey }) => Boolean(uniqueKey))));
+    const isOrdered = mayNeedStore || units.some(({ specs }) => specs.some(({ uniqueKey }) => Boolean(uniqueKey)));
+    const isStreamed = !isOrdered && units.every(({ specs }) => addedFieldsIn('Submission', { specs }).length === 0);
     const write = new Write(this.calls.stamps);
     const bytes = units.reduce((sum, unit) => sum + unit.bytes, 0);
     return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, bytes, isStreamed, isOrdered, write };

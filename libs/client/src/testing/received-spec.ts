@@ -1,4 +1,4 @@
-import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, services, type WireJobSpec, type WireJobSpecInput } from '@synod/wire';
+import { services, type WireJobSpec, type WireJobSpecInput } from '@synod/wire';
 import { checkChildJobs } from './check-workflow.js';
 
 /**
@@ -10,10 +10,6 @@ export function receivedSpec(given: WireJobSpecInput): WireJobSpec {
   const spec = SubmitJob.requestDeserialize(SubmitJob.requestSerialize({ spec: given })).spec as WireJobSpec;
   checkChildJobs(spec);
   const steps = spec.workflow?.steps.map(({ job }) => job as WireJobSpec) ?? [];
-  for (const { workerLabels } of [spec, ...steps]) {
-    delete workerLabels[NEEDS_SECRETS_LABEL];
-    delete workerLabels[NEEDS_PARTS_LABEL];
-  }
   for (const step of steps) step.queue ||= spec.queue || 'default';
   spec.queue ||= steps[0]?.queue ?? '';
   return spec;

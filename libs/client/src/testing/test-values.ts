@@ -20,7 +20,7 @@ export class TestValues {
     upload: (_attempt, source) => this.upload(source),
     uploadBatch: (_attempt, values) => {
       for (const value of values) this.put(Buffer.from(value));
-      return Promise.resolve(true);
+      return Promise.resolve();
     },
     uploadUntilStored: (_attempt, source) => this.upload(source),
     download: async (_attempt, { sha256 }, sink) => {

@@ -41,12 +41,12 @@ afterEach(async () => {
 });
 
 const WELCOME = {
-  welcome: { clusterId: 'k', coordinatorId: 'c1', heartbeatIntervalMs: 1_000, outdated: [], knowsReady: true },
+  welcome: { clusterId: 'k', coordinatorId: 'c1', heartbeatIntervalMs: 1_000, outdated: [] },
 };
 
 function assignment(token: number, more: WireAssignmentInput['spec'] = {}): WireAssignmentInput {
   const spec = { handler: { handler: 'echo', payload: Buffer.from(`p${token}`) }, lostAfterMs: 10_000, ...more };
-  return { jobId: `j${token}`, attempt: 1, fencingToken: String(token), spec };
+  return { jobId: `j${token}`, attempt: 1, fencingToken: String(token), spec, triesLeft: 1, journalVersion: 4 };
 }
 
 /**
@@ -58,13 +58,16 @@ class Bench {
   readonly reports: WireAttemptReport[] = [];
   /** Draining, Ready and the outcomes of attempts, in the order of their arrival. */
   readonly events: string[] = [];
+  /** The capacities that the worker has sent in Resize messages. */
+  readonly capacities: number[] = [];
   readonly goodbye = new Signal();
   acknowledges = true;
   private waiting: { done: () => boolean; resolve: () => void }[] = [];
 
   readonly behaviour: FakeBehaviour = {
     session: (stream, from) => {
-      stream.on('data', ({ hello, reports, goodbye, draining, ready }) => {
+      stream.on('data', ({ hello, reports, goodbye, draining, ready, resize }) => {
+        if (resize) this.capacities.push(resize.capacity);
         if (draining || ready) this.events.push(draining ? 'draining' : 'ready');
         if (hello) {
           this.sessions.push({ hello, stream, from });
@@ -688,20 +691,34 @@ describe('prefetching', () => {
   });
 });
 
-it('a worker with a capacity of 0 gives an assignment back unstarted, and an older coordinator gets a new Hello', async () => {
+it('a worker with a capacity of 0 gives an assignment back unstarted, and tells the coordinator of each capacity', async () => {
   const bench = new Bench();
   const handler = jest.fn();
   const worker = await start(bench, handler);
   for (const wrong of [-1, 1.5, NaN, 10_001]) expect(() => worker.setCapacity(wrong)).toThrow('from 0 to 10000');
   worker.setCapacity(0);
-  bench.assign(await bench.session(2), assignment(1));
+  await bench.until(() => bench.capacities.length === 1);
+  bench.assign(await bench.session(1), assignment(1));
   await bench.until(() => bench.reports.length > 0);
   expect(bench.reports[0]?.end?.errorType).toBe('notStarted');
   expect(bench.events.slice(-2)).toEqual(['draining', 'ATTEMPT_STATE_LOST']);
   expect(handler).not.toHaveBeenCalled();
   expect(emitWarning).not.toHaveBeenCalled();
   worker.setCapacity(20);
-  expect((await bench.session(3)).hello.capacity).toBe(20);
+  await bench.until(() => bench.capacities.length === 2);
+  expect(bench.capacities.at(-1)).toBe(20);
+  expect(bench.sessions).toHaveLength(1);
+});
+
+it('a worker that gets a job from a cluster before version 0.8 says goodbye and stops, without starting the job', async () => {
+  const bench = new Bench();
+  const handler = jest.fn();
+  const worker = await start(bench, handler);
+  bench.assign(await bench.session(1), { ...assignment(1), journalVersion: 2 });
+  await expect(worker.stopped).rejects.toMatchObject({ facts: { reason: 'FEATURE_LEVEL_TOO_LOW' } });
+  await bench.goodbye.promise;
+  expect(handler).not.toHaveBeenCalled();
+  expect(bench.reports).toEqual([]);
 });
 
 it('the recorded outcome is unknown if the coordinator names none, or the worker stops first', async () => {

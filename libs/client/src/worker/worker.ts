@@ -45,8 +45,7 @@ export interface SynodWorkerOptions {
   /**
    * By default, the cluster assigns up to four short jobs for each slot in advance, so that a free slot needn't wait for
    * its next job. It recalls them before it answers a pause, a change or a more urgent submission. `false` turns this
-   * off, which is the default for a worker without a standby thread. `true` allows 64 such jobs whatever the capacity,
-   * even on a cluster older than 0.7, which recalls none.
+   * off, which is the default for a worker without a standby thread. `true` allows 64 such jobs whatever the capacity.
    */
   readonly prefetch?: boolean | undefined;
   readonly labels?: Readonly<Record<string, string>>;

@@ -65,25 +65,14 @@ export class AttemptValues {
     );
   }
 
-  /** Stores small values together. Resolves with false if the cluster is too old for that, and hasn't stored them. */
-  async uploadBatch(
-    attempt: WireAttemptRefInput,
-    values: readonly Uint8Array[],
-    signal: AbortSignal,
-  ): Promise<boolean> {
+  /** Stores small values together. */
+  async uploadBatch(attempt: WireAttemptRefInput, values: readonly Uint8Array[], signal: AbortSignal): Promise<void> {
     const source = sourceOfBytes(Buffer.concat(values));
     const valueSizes = values.map(({ length }) => length);
     const header = { workerId: this.#workerId, attempt, sizeBytes: source.sizeBytes, valueSizes };
-    let isBatch = false;
-    await this.#withFailover(signal, (client) => {
-      const open: Parameters<typeof sendValue>[0] = (callback) =>
-        client.uploadAttemptValue((error, response) => {
-          isBatch = response?.isBatch === true;
-          callback(error, response);
-        });
-      return sendValue(open, header, source, { signal });
-    });
-    return isBatch;
+    await this.#withFailover(signal, (client) =>
+      sendValue((callback) => client.uploadAttemptValue(callback), header, source, { signal }),
+    );
   }
 
   /** Like {@link upload}, but never gives up with `unavailable`. Calls `onWait` once, when it would have. */

@@ -135,8 +135,6 @@ export class WorkerSession {
    * unhealthy.
    */
   #reportedUnhealthy = false;
-  #knowsReady = false;
-  #knowsResize = false;
   #copiesOutput = false;
   #isLeaving = false;
   #announcing: CancelTimer | undefined;
@@ -189,10 +187,9 @@ export class WorkerSession {
     this.#giveUp(undefined);
   }
 
-  /** Changes the capacity of an open session. An older coordinator gets a new session, whose Hello has that capacity. */
+  /** Changes the capacity of an open session. */
   resize(capacity: number): void {
-    if (this.#knowsResize) this.#stream?.write({ resize: { capacity } });
-    else this.renew();
+    this.#stream?.write({ resize: { capacity } });
   }
 
   /**
@@ -225,13 +222,10 @@ export class WorkerSession {
    *
    * The message is sent ahead of any later attempt reports, and is repeated in each new session. Attempts that an
    * unhealthy worker reports as lost don't count against their jobs.
-   *
-   * Returns false, and sends nothing, if the coordinator is too old to put a recovered worker back into service.
    */
-  reportUnhealthy(reason: string | undefined): boolean {
+  reportUnhealthy(reason: string | undefined): void {
     this.#unhealthyReason = reason;
     if (this.#open) this.#sendHealth();
-    return this.#knowsReady;
   }
 
   /**
@@ -373,8 +367,6 @@ export class WorkerSession {
     this.#open = true;
     this.#failures = 0;
     this.#slowOpenings = 0;
-    this.#knowsReady = welcome.knowsReady;
-    this.#knowsResize = welcome.knowsResize;
     this.#copiesOutput = welcome.copiesOutput;
     if (this.#copiesOutput) this.#startAnnouncing();
     if (this.#draining !== undefined) this.#sendDraining(this.#draining);
@@ -417,7 +409,7 @@ export class WorkerSession {
   }
 
   #sendHealth(): void {
-    if (!this.#knowsReady || this.#draining !== undefined) return;
+    if (this.#draining !== undefined) return;
     if (this.#unhealthyReason !== undefined) this.#stream?.write({ draining: { reason: this.#unhealthyReason } });
     else if (this.#reportedUnhealthy) this.#stream?.write({ ready: {} });
     this.#reportedUnhealthy ||= this.#unhealthyReason !== undefined;

@@ -18,7 +18,6 @@ DEFAULT_MAX_ATTEMPTS = 3
 _POLICY_OF_LAST_RESORT: RetryPolicy = {"max_attempts": 4}
 """Applies if neither the job nor its handler has a policy. Celery's default is three retries too."""
 
-NEEDS_UPGRADE = "that needs feature level 13: upgrade all coordinators"
 NO_TRY_LEFT = "the job has no try left"
 
 
@@ -50,12 +49,10 @@ class JobTries(NamedTuple):
 
     failures: int
     tries_left: int
-    """Includes this attempt. It is 1 for a job without a policy, and 0 from a coordinator before version 0.3."""
+    """Includes this attempt. It is 1 for a job without a policy."""
     has_policy: bool
     not_retried_errors: Sequence[str] = ()
     is_at_most_once: bool = False
-    accepts_advice: bool = True
-    """False below feature level 13, where only the job's own policy decides."""
 
 
 @dataclass(frozen=True)
@@ -78,32 +75,26 @@ class RetryRules:
         """Why the job can't be retried on the handler's behalf, or None if it can."""
         if self.job.is_at_most_once:
             return "mode atMostOnce forbids running the job again"
-        if not self.job.accepts_advice:
-            return NEEDS_UPGRADE
         return None if self._tries_left() > 1 else NO_TRY_LEFT
 
     @cached_property
-    def is_last_try(self) -> bool | None:
-        if self._applies_retry_for:
+    def is_last_try(self) -> bool:
+        if self.retry_for is not None:
             return self.refusal is not None
-        return self.job.tries_left == 1 if self.job.tries_left else None
+        return self.job.tries_left == 1
 
     def retries(self, error: BaseException) -> bool:
         """Whether the job runs again after its handler has raised `error`, without asking for a retry."""
         not_retried = (self.default_policy or {}).get("not_retried_errors") or self.job.not_retried_errors
-        if self.is_last_try is not False or type(error).__name__ in not_retried:
+        if self.is_last_try or type(error).__name__ in not_retried:
             return False
-        return not self._applies_retry_for or self.lists(error)
+        return self.retry_for is None or self.lists(error)
 
     def lists(self, error: BaseException) -> bool:
         """Whether `retry_for` covers the error. It covers a group if it covers all errors in that group."""
         if isinstance(error, self.retry_for or ()):
             return True
         return is_group(error) and all(map(self.lists, getattr(error, "exceptions", ())))
-
-    @property
-    def _applies_retry_for(self) -> bool:
-        return self.retry_for is not None and self.job.accepts_advice
 
     def _tries_left(self) -> int:
         policy = self.default_policy

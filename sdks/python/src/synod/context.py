@@ -106,9 +106,9 @@ class Context:
     attempt: int = 1
     """The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries."""
     failures: int = 0
-    """How many earlier attempts failed or timed out. A manual retry resets it. Needs coordinators of 0.3."""
-    is_last_try: bool | None = False
-    """Whether a failure of this attempt fails the job, which has no retry left. None with a coordinator of 0.2."""
+    """How many earlier attempts failed or timed out. A manual retry resets it."""
+    is_last_try: bool = False
+    """Whether a failure of this attempt fails the job, which has no retry left."""
     fencing_token: int = 1
     """Increases with each assignment. Systems that the handler writes to can use it to reject older attempts."""
     params: Mapping[str, str | int | float | bool] = field(default_factory=dict)
@@ -129,7 +129,7 @@ class Context:
     date: str | None = None
     """The day that a scheduled job runs for, such as `2026-12-20`."""
     schedule_id: str | None = None
-    """The schedule that the run belongs to. None for other jobs, and with a coordinator of 0.2."""
+    """The schedule that the run belongs to. None for other jobs."""
     nominal: datetime.datetime | None = None
     """The scheduled time that the run is for, in UTC. Set together with `schedule_id`."""
     webhook: WebhookDelivery | None = None
@@ -476,7 +476,7 @@ class Context:
         return self._retry_request
 
     def _rules(self) -> RetryRules:
-        return self.retry_rules or RetryRules(JobTries(self.failures or 0, 1 if self.is_last_try else 2, True))
+        return self.retry_rules or RetryRules(JobTries(self.failures, 1 if self.is_last_try else 2, True))
 
     @property
     def snoozed_for(self) -> datetime.timedelta | None:

@@ -16,7 +16,6 @@ except ModuleNotFoundError as error:
 
 from synod._warnings import warn_once
 from synod.context import Context
-from synod.errors import ConflictError
 from synod.hooks import Dual, Submission, middleware, on_process_stop, remove_hook, submit_middleware
 from synod.hooks.submissions import MAX_LABEL_CHARACTERS
 
@@ -25,10 +24,6 @@ __all__ = ["instrument", "uninstrument"]
 # The cluster ignores only these labels when it compares a repeated idempotency key. The most important come first.
 _TRACE_LABELS = ("traceparent", "tracestate", "sentry-trace", "baggage")
 _FLUSH_TIMEOUT_MS = 3_000
-_KEY_ADVICE = (
-    "If the request is the same, the cluster is below feature level 13, where the labels that carry the trace count as "
-    "a difference: upgrade all coordinators."
-)
 _W3C = TraceContextTextMapPropagator()
 
 _hooks: list[object] = []
@@ -99,8 +94,6 @@ class _Tracing:
                 yield span
             except Exception as error:
                 span.set_attribute("error.type", type(error).__name__)
-                if isinstance(error, ConflictError) and error.reason == "IDEMPOTENCY_KEY_REUSED":
-                    error.args = (f"{error} {_KEY_ADVICE}",)
                 raise
 
 

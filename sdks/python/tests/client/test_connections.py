@@ -28,7 +28,7 @@ class Server(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
 
     def do_GET(self) -> None:
-        self.answer(200, b"{}")
+        self.answer(200, b'{"stamp": "1"}' if self.path == "/v1/cluster/stamp" else b"{}")
 
     def answer(self, status: int, body: bytes) -> None:
         self.send_response(status)

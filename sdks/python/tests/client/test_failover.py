@@ -20,7 +20,7 @@ from synod import errors
 from synod.client import Client
 from synod.client._http import Endpoint
 from synod.client._request import Request
-from synod.client._stamps import NO_STAMP, Stamps
+from synod.client._stamps import Stamps
 from synod.models import JobSpec, NotKept
 from synod.testing.cluster import LocalCluster
 
@@ -94,7 +94,7 @@ def test_an_unanswered_recall_is_waited_for_on_the_same_coordinator_and_has_no_e
     lossy_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     waits: list[str] = []
-    monkeypatch.setattr(Stamps, "take", lambda _: NO_STAMP)
+    monkeypatch.setattr(Stamps, "take", lambda _: "1")
 
     class Coordinator(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
@@ -125,34 +125,14 @@ def test_a_submission_in_doubt_reports_its_key(
 ) -> None:
     job: JobSpec = {**LATER, "queue": name}
     # Without a request for a stamp, the first try is sent however slow the machine is.
-    monkeypatch.setattr(Stamps, "take", lambda _: NO_STAMP)
+    stamp = client._calls.send(Request("GET", "/v1/cluster/stamp"))["stamp"]
+    monkeypatch.setattr(Stamps, "take", lambda _: stamp)
     with Client(lossy_url, deadline=timedelta(seconds=1)) as lossy, pytest.raises(errors.UnavailableError) as caught:
         lossy.submit(job)
     assert caught.value.may_have_taken_effect
     assert str(caught.value.idempotency_key).startswith("synod-auto-")
     job_id = client.submit(job, idempotency_key=caught.value.idempotency_key)
     assert [job.job_id for job in client.list(queue=name)] == [job_id]
-
-
-def test_a_coordinator_without_long_polls_is_polled() -> None:
-    answers = iter(["ready", "running"])
-    refusal = {
-        "type": "urn:synod:problem:invalid-request",
-        "status": 400,
-        "code": "INVALID_REQUEST",
-        "detail": "wait: is not known here",
-        "violations": [{"field": "wait", "description": "is not known here"}],
-    }
-
-    class OlderCoordinator(BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            is_long_poll = "wait=" in self.path
-            self.send_response(400 if is_long_poll else 200)
-            self.end_headers()
-            self.wfile.write(json.dumps(refusal if is_long_poll else {"state": next(answers, "succeeded")}).encode())
-
-    with serve(OlderCoordinator) as url, Client(url) as client:
-        assert client.wait("j1").state == "succeeded"
 
 
 def test_a_silent_coordinator_is_left(synod_cluster: LocalCluster) -> None:

@@ -62,7 +62,9 @@ class Handler(BaseHTTPRequestHandler):
     server: Coordinator
 
     def do_GET(self) -> None:
-        if "/values/" not in self.path:
+        if self.path == "/v1/cluster/stamp":
+            self.answer({"stamp": "1"})
+        elif "/values/" not in self.path:
             is_list = self.path.partition("?")[0] == "/v1/jobs"
             self.answer({"jobs": [self.server.job], "nextPageToken": ""} if is_list else self.server.job)
         elif self.server.refusal:
@@ -207,11 +209,8 @@ def test_a_large_secret_payload_and_one_beyond_the_limit_are_refused_before_anyt
     assert (coordinators[0].uploads, coordinators[0].bodies) == ([], [])
 
 
-@pytest.mark.parametrize("refusal", [(409, "NO_VALUE_STORE"), (409, "FEATURE_LEVEL_TOO_LOW"), (404, "NO_ROUTE")])
-def test_the_refusal_of_a_cluster_without_a_store_names_the_option(
-    call: Call, coordinators: list[Coordinator], refusal: tuple[int, str]
-) -> None:
-    coordinators[0].refusal = refusal
+def test_the_refusal_of_a_cluster_without_a_store_names_the_option(call: Call, coordinators: list[Coordinator]) -> None:
+    coordinators[0].refusal = (409, "NO_VALUE_STORE")
     with pytest.raises(synod.InvalidArgumentError, match="--value-store"):
         call(lambda client: client.submit(LARGE))
     assert coordinators[0].bodies == []
@@ -313,12 +312,11 @@ def test_the_small_payloads_of_a_refused_submission_are_uploaded_in_batches_and_
     assert {len(json.loads(body)["jobs"]) for body in coordinator.bodies} == {count}
 
 
-@pytest.mark.parametrize("refusal", [(404, "NO_ROUTE"), (409, "FEATURE_LEVEL_TOO_LOW"), (413, "REQUEST_TOO_LARGE")])
-def test_a_cluster_that_takes_no_batch_gets_single_payloads_at_the_same_time(
-    call: Call, coordinators: list[Coordinator], refusal: tuple[int, str]
+def test_a_proxy_that_takes_no_batch_gets_single_payloads_at_the_same_time(
+    call: Call, coordinators: list[Coordinator]
 ) -> None:
     coordinator = coordinators[0]
-    coordinator.batch_refusal = refusal
+    coordinator.batch_refusal = (413, "REQUEST_TOO_LARGE")
     coordinator.upload_barrier = threading.Barrier(2, timeout=60)
     payloads = submit_distinct(call, coordinator, 2, 1000)
     assert sorted(coordinator.uploads) == payloads

@@ -51,6 +51,8 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         if self.path.startswith("/v1/events"):
             self.answer(200, b"event: end\ndata: {}\n\n", {"Content-Type": "text/event-stream"})
+        elif self.path == "/v1/cluster/stamp":
+            self.answer(200, b'{"stamp": "1"}', {})
         elif self.path.startswith("/v1/jobs/limited"):
             self.answer(429, b"", {"Retry-After": "1000"})
             self.server.has_stalled_a_call.set()

@@ -181,15 +181,13 @@ def test_a_call_that_must_not_happen_twice_is_repeated_after_a_rate_limit(start_
     assert call(start_proxy(refusal(429), SUCCESS).url, lambda client: client._calls.send(ONCE))["jobId"] == "j1"
 
 
-@pytest.mark.parametrize("status", [408, 500, 502, 503, 504, 524])
-def test_an_older_cluster_gets_no_repeat_of_a_call_that_must_not_happen_twice_if_the_proxy_may_have_passed_it_on(
-    start_proxy: StartProxy, call: Call, status: int
+def test_the_unknown_outcome_of_a_call_that_must_not_happen_twice_has_a_reason_of_its_own(
+    start_proxy: StartProxy, call: Call
 ) -> None:
-    proxy = start_proxy(refusal(status, "1"), SUCCESS, stamps=[stamp(0)])
-    with pytest.raises(errors.UnavailableError, match=f"answered {status}.*a proxy") as caught:
+    proxy = start_proxy(refusal(504), problem(410, "WRITE_EXPIRED"))
+    with pytest.raises(errors.UnavailableError) as caught:
         call(proxy.url, lambda client: client._calls.send(ONCE))
-    assert (caught.value.reason, len(proxy.request_times)) == ("OUTCOME_UNKNOWN", 1)
-    assert caught.value.may_have_taken_effect
+    assert (caught.value.reason, caught.value.may_have_taken_effect) == ("OUTCOME_UNKNOWN", True)
 
 
 LOST = refusal(504)
@@ -233,15 +231,21 @@ def test_a_burst_of_writes_renews_its_stamp(start_proxy: StartProxy, monkeypatch
     assert proxy.stamps_and_tries == [("7", "1"), ("7", "1"), ("8", "1")]
 
 
-@pytest.mark.parametrize("no_stamp", [stamp(0), problem(404, "NOT_FOUND"), refusal(404)])
-def test_an_older_cluster_gets_no_identity_and_its_refusal_of_a_repeat_is_not_definite(
-    start_proxy: StartProxy, no_stamp: Answer
+def test_a_cluster_without_a_route_is_asked_to_upgrade_and_gets_no_write(
+    start_proxy: StartProxy, call: Call
 ) -> None:
-    proxy = start_proxy(LOST, problem(404, "JOB_UNKNOWN"), stamps=[no_stamp])
-    with Client(proxy.url, deadline=LONG) as client, pytest.raises(errors.NotFoundError) as caught:
-        client.cancel("j1")
-    assert caught.value.may_have_taken_effect
-    assert (proxy.write_ids, set(proxy.stamps_and_tries)) == ({None}, {(None, None)})
+    proxy = start_proxy(problem(404, "PATH_UNKNOWN"), stamps=[problem(404, "PATH_UNKNOWN")])
+    with pytest.raises(errors.ConflictError, match="upgrade") as caught:
+        call(proxy.url, lambda client: client.cancel("j1"))
+    assert (caught.value.reason, proxy.request_times) == ("FEATURE_LEVEL_TOO_LOW", [])
+    with pytest.raises(errors.ConflictError, match="upgrade"):
+        call(proxy.url, lambda client: client.queues.get_key("mail", "acme"))
+
+
+def test_a_write_waits_while_a_new_cluster_still_gives_the_stamp_0(start_proxy: StartProxy, call: Call) -> None:
+    proxy = start_proxy(SUCCESS, stamps=[stamp(0), stamp(7)])
+    assert call(proxy.url, lambda client: client.submit(JOB)) == "j1"
+    assert proxy.stamps_and_tries == [("7", "1")]
 
 
 def test_a_write_whose_stamp_never_came_has_had_no_effect(start_proxy: StartProxy, call: Call) -> None:

@@ -1,12 +1,7 @@
 """One limit key of a queue has its own limits and its own pause."""
 
 import asyncio
-import json
-import os
-import threading
-from collections.abc import Callable, Iterator
 from datetime import timedelta
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
@@ -96,53 +91,3 @@ def test_a_queue_without_a_limit_per_key_refuses_changes_to_a_key(client: Client
     with pytest.raises(errors.ConflictError) as refusal:
         getattr(client.queues, method)(name, "acme")
     assert refusal.value.reason == "KEYS_NOT_TRACKED"
-
-
-def assert_asks_for_upgrade(call: Callable[..., object], *args: str) -> None:
-    with pytest.raises(errors.ConflictError, match=r"(upgrade|update) all") as refusal:
-        call(*args)
-    assert refusal.value.reason == "FEATURE_LEVEL_TOO_LOW"
-
-
-def test_a_cluster_at_level_17_lists_keys_but_refuses_to_change_them(monkeypatch: pytest.MonkeyPatch) -> None:
-    # LocalCluster removes Synod's settings from the environment, so the command sets this one.
-    monkeypatch.setenv("SYNOD_TEST_COMMAND", f"env SYNOD_FEATURE_LEVEL_MAX=17 {os.environ['SYNOD_TEST_COMMAND']}")
-    with LocalCluster(agents=0) as cluster, Client(cluster.addresses) as client:
-        client.queues.set("mail", max_running_per_key=1)
-        client.submit(job_of("mail", "acme"))
-        assert [key.limit_key for key in client.queues.keys("mail").busiest] == ["acme"]
-        for method in WRITES:
-            assert_asks_for_upgrade(getattr(client.queues, method), "mail", "acme")
-
-
-class UnknownPathHandler(BaseHTTPRequestHandler):
-    """Answers as a coordinator of version 0.7 does for a route that it lacks."""
-
-    def do_GET(self) -> None:
-        self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        problem = {
-            "type": "urn:synod:problem:PATH_UNKNOWN",
-            "status": 404,
-            "code": "PATH_UNKNOWN",
-            "detail": "No route",
-        }
-        self.send_response_only(404)
-        self.end_headers()
-        self.wfile.write(json.dumps(problem).encode())
-
-    do_PUT = do_POST = do_DELETE = do_GET
-
-
-@pytest.fixture
-def older_coordinator_url() -> Iterator[str]:
-    with ThreadingHTTPServer(("127.0.0.1", 0), UnknownPathHandler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}"
-        server.shutdown()
-
-
-def test_a_coordinator_without_the_routes_is_reported_as_too_old(older_coordinator_url: str) -> None:
-    with Client(older_coordinator_url) as client:
-        assert_asks_for_upgrade(client.queues.keys, "mail")
-        for method in KEY_METHODS:
-            assert_asks_for_upgrade(getattr(client.queues, method), "mail", "acme")

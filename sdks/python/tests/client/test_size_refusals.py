@@ -18,7 +18,6 @@ def refusal(**violation: str) -> SynodError:
     ("violation", "expected"),
     [
         ({"description": "are too large", "reason": "JOBS_TOO_LARGE"}, True),
-        ({"description": "take 5000000 bytes as stored"}, True),
         ({"description": "take 5000000 bytes as stored", "reason": "OTHER"}, False),
         ({"description": "is empty"}, False),
     ],

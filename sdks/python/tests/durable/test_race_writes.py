@@ -112,23 +112,6 @@ def test_a_misuse_fails_the_job_and_says_why(handler: Callable[[Any], Any], mess
         RecordingStore().run(handler)
 
 
-@pytest.mark.parametrize(
-    "handler",
-    [
-        lambda it: it.start("call", JOB),
-        lambda it: it.select("first", topics=["stop"]),
-        lambda it: it.cancel_call("cancel", None),
-        lambda it: it.publish(1),
-        lambda it: it.patched("new"),
-    ],
-)
-def test_an_older_cluster_gets_no_write_and_the_job_names_the_feature_level(handler: Callable[[Any], Any]) -> None:
-    store = RecordingStore(version=2)
-    with pytest.raises(synod.DurableStepError, match="needs feature level 18"):
-        store.run(handler)
-    assert store.writes == []
-
-
 def test_a_replayed_start_writes_only_if_its_job_has_no_id() -> None:
     def handler(context: synod.Context) -> str:
         call = context.start("call", JOB)

@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 
 import synod
-from synod._journal.local_store import LocalStore
 from synod._journal.step_policy import StepPolicy
 from synod.models import RetryPolicy
 from synod.testing import TestClient, run_handler
@@ -157,15 +156,6 @@ def test_a_policy_grows_its_delays_up_to_the_maximum_and_stops_at_a_listed_error
 def test_an_invalid_option_fails_the_job_with_advice(options: dict[str, Any], advice: str) -> None:
     with pytest.raises(synod.DurableStepError, match=advice):
         synod.Context(job_id="j1").step("pay", lambda: 1, **options)
-
-
-@pytest.mark.parametrize(
-    "call", [lambda it: it.step("pay", int, retry={}), lambda it: it.receive("inbox"), lambda it: it.restart()]
-)
-def test_a_call_that_an_older_cluster_lacks_names_the_level(monkeypatch: pytest.MonkeyPatch, call: Any) -> None:
-    monkeypatch.setattr(LocalStore, "version", 0)
-    with pytest.raises(synod.DurableStepError, match="feature level 14"):
-        call(synod.Context(job_id="j1"))
 
 
 def test_a_step_queued_behind_a_failing_one_does_not_start_so_a_plain_retry_repairs_the_job() -> None:

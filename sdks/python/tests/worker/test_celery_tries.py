@@ -1,4 +1,4 @@
-"""What a Celery task costs, and what becomes of it under kills and beside version 0.5.
+"""What a Celery task costs, and what becomes of it under kills and beside version 0.8.
 
 SYNOD_TEST_CELERY_TASKS=2000 is the long form of the test with kills.
 """
@@ -29,7 +29,6 @@ from synod.celery._inspection import revoked_ids
 from synod.celery._messages import TaskMessage
 from synod.celery._revocations import REVOCATIONS_QUEUE, purge
 from synod.celery._transport import publisher
-from synod.errors import FieldViolation
 from synod.models import Attempt, Job, Worker
 from synod.testing.cluster import LocalCluster
 from synod.worker.core.supervisor import _SWEEP_INTERVAL_SECONDS
@@ -38,7 +37,7 @@ from . import celery_tries_tasks as tasks
 from .celery_tries_tasks import app
 from .harness import Harness, await_leader, exit_status, until
 
-VERSION_0_5 = "2cca7651f3ff0fdfdb02dc73d397f8c0de6e5491"
+VERSION_0_8 = "bb69ad56a041f63f47447208f77b68f04a9c0da0"
 BACKLOG = 200
 
 
@@ -346,35 +345,14 @@ def test_a_hard_limit_unwinds_the_task_and_reaches_both_methods_of_its_request(p
     assert project.notes()[task_id] == ["finally", "TimeLimitExceeded", "on_failure", "on_timeout"]
 
 
-@pytest.mark.parametrize(
-    "refusal",
-    [
-        synod.ConflictError("upgrade all coordinators", reason="FEATURE_LEVEL_TOO_LOW"),
-        synod.InvalidArgumentError("invalid", violations=[FieldViolation("on_duplicate", "is unknown")]),
-    ],
-)
-def test_an_older_cluster_is_asked_once_and_gets_every_task(project: Project, refusal: Exception) -> None:
-    submit = project.client.submit
-
-    def submit_as_before(spec: Any) -> str:
-        if "on_duplicate" in spec:
-            raise refusal
-        return submit(spec)
-
-    with patch.object(project.client, "submit", side_effect=submit_as_before) as calls:
-        project.send("early", project.send("early"))
-    assert sum("on_duplicate" in call.args[0] for call in calls.call_args_list) == 1
-    assert project.client.count(queue=project.queue).total == 2
-
-
-def test_version_0_5_shares_a_queue_and_its_tasks_finish_on_a_new_worker(project: Project) -> None:
-    released = project.released_library(VERSION_0_5)
+def test_version_0_8_shares_a_queue_and_its_tasks_finish_on_a_new_worker(project: Project) -> None:
+    released = project.released_library(VERSION_0_8)
     project.client.queues.set(project.queue, lost_after=timedelta(seconds=5))
     project.run_sender(
-        "app.control.revoke('revoked-by-0.5');"
+        "app.control.revoke('revoked-by-0.8');"
         "app.send_task('early', ['release'], task_id='early');"
         "app.send_task('late', ['release', 1], task_id='late');"
-        "app.send_task('early', countdown=3600, task_id='sent-by-0.5')",
+        "app.send_task('early', countdown=3600, task_id='sent-by-0.8')",
         PYTHONPATH=released,
     )
     old = project.start_worker("--concurrency=4", PYTHONPATH=released)
@@ -387,16 +365,16 @@ def test_version_0_5_shares_a_queue_and_its_tasks_finish_on_a_new_worker(project
     old.kill()
     exit_status(old)
     project.release()
-    project.send("late", "revoked-by-0.5")
-    (delayed,) = project.client.list(unique_key="sent-by-0.5")
+    project.send("late", "revoked-by-0.8")
+    (delayed,) = project.client.list(unique_key="sent-by-0.8")
     project.client.retry(delayed.job_id)
     project.finished_jobs()
     assert project.notes() == {
         **{task_id: ["ran", "ran"] for task_id in shared},
         "early": ["ran", "WorkerLostError"],
         "late": ["ran", "redelivered", "ran"],
-        "sent-by-0.5": ["ran"],
-        "revoked-by-0.5": ["revoked"],
+        "sent-by-0.8": ["ran"],
+        "revoked-by-0.8": ["revoked"],
     }
 
 

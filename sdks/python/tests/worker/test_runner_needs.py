@@ -19,7 +19,7 @@ Change = Callable[[wire.Assignment], object]
 
 
 class Slot:
-    def __init__(self, *, takes_reports_with_writes: bool = True, change: Change = lambda _: None) -> None:
+    def __init__(self, *, change: Change = lambda _: None) -> None:
         self.attempt: Attempt | None = None
         self.runs: list[Run] = []
         self.outbox = Outbox()
@@ -30,7 +30,7 @@ class Slot:
         self.runner.needs = Needs(
             journaled_handlers=handlers, start_prefix="start ", direct_start_handlers=handlers, message_label="celery"
         )
-        self.runner.welcomed(wire.Welcome(takes_reports_with_writes=takes_reports_with_writes), [])
+        self.runner.welcomed(wire.Welcome(), [])
         for token, key in enumerate(["first", "second"], start=1):
             task = wire.HandlerTask(handler="task")
             labels = {"celery": "task"}
@@ -58,16 +58,13 @@ class Slot:
         self.runner.ended(ended, end)
 
 
-@pytest.mark.parametrize(("is_supported", "joined"), [(True, ["first"]), (False, [])])
-def test_a_start_is_written_when_its_slot_is_free_and_takes_the_previous_end_along(
-    is_supported: bool, joined: list[str]
-) -> None:
-    slot = Slot(takes_reports_with_writes=is_supported)
+def test_a_start_is_written_when_its_slot_is_free_and_takes_the_previous_end_along() -> None:
+    slot = Slot()
     assert slot.exchange() == (["first"], [])
     slot.runner.dispatch()
     assert slot.exchange() == ([], [])
     slot.end()
-    assert slot.exchange() == (["second"], joined)
+    assert slot.exchange() == (["second"], ["first"])
     assert [run.is_start_written for run in slot.runs] == [True, True]
 
 

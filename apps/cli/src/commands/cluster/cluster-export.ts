@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { VERSION } from '@synod/base';
-import { SynodClientError, type ClusterStatus, type Schedule, type WorkdaySet } from '@synod/client';
+import type { ClusterStatus, Schedule } from '@synod/client';
 import { MAX_TEXT_BYTES, UsageError, type UsageCommand } from '@synod/config';
 import { exportedFile, isExportedFile, isKnown } from '@synod/job-file';
 import { exportBundles } from '../../files/export-bundles.js';
@@ -56,7 +56,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
         session.exitStatus = 1;
       }
     }
-    const workdays = await listWorkdays(session);
+    const workdays = await client.workdays.list();
     const target = isPrinted || isStream(file) ? undefined : file;
     const exported = await exportPayloads(session, await exportBundles(session, schedules, target), target);
     const text = exportedFile(queues, exported, isPrinted && session.writesJson ? 'json' : 'yaml', workdays);
@@ -77,8 +77,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
         session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
     }
     for (const { queue, pauseReason } of queues) noteReason(session, `queue ${queue}`, pauseReason);
-    // Ignore a failure to list the notifications. An older cluster doesn't support them, and a token that is limited to
-    // certain queues isn't allowed to list them.
+    // Ignore a failure to list the notifications. A token that is limited to certain queues isn't allowed to list them.
     for (const { name } of await client.notifications.list().catch(() => []))
       session.note(`notification ${name} is not in it: submit its own file`);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);
@@ -92,16 +91,6 @@ function isExport(path: string): boolean {
 function reasonToLeaveOut({ spec: { job } }: Schedule): string | undefined {
   if (!isKnown(job)) return "this program doesn't know what it runs, a newer one does";
   return job.workflow?.steps.length === 0 ? 'its steps are too large to be read back: use its own file' : undefined;
-}
-
-/** Lists the sets of working days. An older cluster doesn't know the call, and has no sets. */
-async function listWorkdays({ client }: CliSession): Promise<readonly WorkdaySet[]> {
-  try {
-    return await client.workdays.list();
-  } catch (error) {
-    if (error instanceof SynodClientError && error.code === 'unimplemented') return [];
-    throw error;
-  }
 }
 
 function noteReason(session: CliSession, what: string, reason: string): void {

@@ -17,7 +17,7 @@ export function addAdoptValueStoreCommand(cluster: UsageCommand, session: CliSes
       'Makes the store that a majority of the coordinators sees the store of this cluster. After --keep-values-for, ' +
         'the cluster removes every value from it that it does not name. Run it after a restore, once the original ' +
         'cluster is gone for good, or after replacing a store that was lost. It is refused while another cluster ' +
-        'renews its sign of life in the store, which clusters before 0.5 do not.',
+        'renews its sign of life in the store.',
     );
   withExamples(command, [
     ['synod cluster adopt-value-store', 'let a restored cluster remove the values that it has inherited'],
@@ -26,8 +26,6 @@ export function addAdoptValueStoreCommand(cluster: UsageCommand, session: CliSes
     const adopted = await session.client.adoptValueStore({ deadlineMs: ADOPTION_DEADLINE_MS });
     await session.show(adopted, ({ location, objects, keepForMs }) => {
       const owns = `this cluster now owns the value store ${location}\n`;
-      // A coordinator of 0.4 reports neither number.
-      if (keepForMs === 0) return owns;
       return `${owns}objects taken over: ${objects}; those that it does not name are removed after ${formatDuration(keepForMs)}\n`;
     });
   });

@@ -115,10 +115,6 @@ async function show(session: CliSession, result: BulkResult, done: string): Prom
   session.note(`${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${moreText(result)}`);
 }
 
-function moreText({ more, nextCursor }: BulkResult): string {
-  if (!more) return '';
-  // Coordinators before version 0.3 return no cursor.
-  return nextCursor === undefined
-    ? '; there are more: repeat the command, and add --until if it finds the same jobs again'
-    : `; there are more: repeat the command with --cursor ${nextCursor}`;
+function moreText({ nextCursor }: BulkResult): string {
+  return nextCursor === undefined ? '' : `; there are more: repeat the command with --cursor ${nextCursor}`;
 }

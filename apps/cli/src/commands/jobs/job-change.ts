@@ -1,4 +1,3 @@
-import { SynodClientError } from '@synod/client';
 import type { Job, RetryOptions, RetryResult } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { anyDelay } from '@synod/job-file';
@@ -108,21 +107,15 @@ function addRetry(job: UsageCommand, session: CliSession): void {
 }
 
 /** Retries a job with the definition that it has. Of a step with items or inner steps, only the unsuccessful ones run again. */
-async function retryUnchanged(
+function retryUnchanged(
   session: CliSession,
   jobId: string,
   { parent, spec }: Job,
   options: RetryOptions,
 ): Promise<RetryResult> {
-  // The first 0.2 release refuses `failedItemsOnly`, so set it only for a step that has child jobs.
   const failedItemsOnly =
     parent !== undefined && ((spec.array ?? spec.workflow) !== undefined || spec.broadcast === true);
-  return session.client.retry(jobId, { ...options, failedItemsOnly }).catch(async (error: unknown) => {
-    if (!failedItemsOnly || !isClusterTooOld(error)) throw error;
-    const ofAllItems = await session.client.retry(jobId, options);
-    session.note('the cluster runs the first 0.2 release, which retries all items of the step');
-    return ofAllItems;
-  });
+  return session.client.retry(jobId, { ...options, failedItemsOnly });
 }
 
 /** The notices about a corrected workflow advise `--from STEP`, which means something else to `job retry`. */
@@ -159,10 +152,6 @@ function retryOptions(job: Job, { from, ...flags }: RetryFlags): RetryOptions {
     ...flags,
     ...(from !== undefined && { fromEntry: from }),
   };
-}
-
-function isClusterTooOld(error: unknown): boolean {
-  return error instanceof SynodClientError && error.facts.reason === 'FEATURE_LEVEL_TOO_LOW';
 }
 
 function addResubmit(job: UsageCommand, session: CliSession): void {

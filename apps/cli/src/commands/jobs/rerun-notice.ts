@@ -19,7 +19,7 @@ export interface UsedDays extends Dependents {
 
 /**
  * Finds the runs that have used days of a schedule. Call it before those days run again, because afterwards a run may
- * have used the new outcome. Returns undefined if the cluster is too old, or refuses the request. The command's own
+ * have used the new outcome. Returns undefined if the cluster refuses the request. The command's own
  * request then reports what is wrong.
  */
 export async function findUsedDays(
@@ -86,7 +86,7 @@ export function noteUsedDays(session: CliSession, used: UsedDays | undefined): v
   const { scheduleId, from, through, downstreamRuns, hasGaps } = used;
   const days = `${scheduleId} --from ${from} --through ${through}`;
   if (downstreamRuns === undefined) {
-    // The cluster has no record of these uses, for example because they are from before feature level 14.
+    // The cluster has no record of these uses, for example because an earlier release has run them.
     session.note(`runs that have used the earlier outcome don't run again; see: synod schedule dependents ${days}`);
     return;
   }

@@ -1,4 +1,4 @@
-import { SynodClientError, type AuditFilter, type AuditRecord, type AuditSubject } from '@synod/client';
+import type { AuditFilter, AuditRecord, AuditSubject } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { exportedFile } from '@synod/job-file';
 import { ENUM_NAMES } from '@synod/wire';
@@ -72,13 +72,7 @@ export async function latestChanges(
   subject: 'job' | 'schedule',
   target: string,
 ): Promise<AuditRecord[]> {
-  try {
-    return (await newest(session, { subject, target }, SHOWN_CHANGES)).reverse();
-  } catch (error) {
-    // Older coordinators have no audit log.
-    if (error instanceof SynodClientError && error.code === 'unimplemented') return [];
-    throw error;
-  }
+  return (await newest(session, { subject, target }, SHOWN_CHANGES)).reverse();
 }
 
 /** Formats the audit events of a job or schedule, one per line. */

@@ -72,8 +72,6 @@ export class Bench {
   doubts = 0;
   /** Why the host can't run jobs, or undefined if it can. */
   problem: string | undefined;
-  /** Whether the coordinator supports a worker reporting that it can't run jobs. */
-  canBeHindered = true;
   readonly agent: WorkerAgent;
 
   constructor(capacity = 10, recovered: readonly [string, SpoolRecord][] = [], containers?: ContainerHost) {
@@ -111,7 +109,6 @@ export class Bench {
         },
         health: this,
         containers,
-        reportUnhealthy: () => this.canBeHindered,
         endOrphans: async (orphans) => void this.orphans.push(...orphans.map((it) => it.key)),
         onDoubt: () => void (this.doubts += 1),
         onReports: noop,

@@ -105,12 +105,4 @@ describe('an attempt with files', () => {
     expect(bench.ordered).toEqual([]);
     expect(endOf(bench)).toMatchObject({ outcome: 'lost', message: 'its start could not be recorded on disk' });
   });
-
-  test('is lost with a guard of an older release', () => {
-    const bench = new Bench();
-    const { options, modules } = bench.agent;
-    const guard = { ...modules.guard, supports: (feature: string) => feature !== 'files' };
-    new WorkerAgent(options, { ...modules, guard }).assigned([{ ref: REF, spec: spec({ task }) }]);
-    expect(endOf(bench)).toMatchObject({ outcome: 'lost', message: 'its guard is of an older release' });
-  });
 });

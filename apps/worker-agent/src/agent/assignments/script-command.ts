@@ -15,10 +15,9 @@ const LAUNCHER = '/bin/sh';
 const SCRIPT_FILE = '"${SYNOD_RESULT%/*}/script"';
 
 /**
- * Turns the request to start a script into a request to start an ordinary command, which a guard of the first 0.2
- * release can run too. The command is a shell that saves the script to a file and then execs the interpreter. Because
- * the script is a file, standard input is free for the job's `stdin`. Because the interpreter reads the file, `noexec`
- * mounts don't matter.
+ * Turns the request to start a script into a request to start an ordinary command. The command is a shell that saves the
+ * script to a file and then execs the interpreter. Because the script is a file, standard input is free for the job's
+ * `stdin`. Because the interpreter reads the file, `noexec` mounts don't matter.
  */
 export function scriptCommand(request: StartOrder, script: string): StartOrder | ScriptRefusal {
   const text = normalizeScript(script);

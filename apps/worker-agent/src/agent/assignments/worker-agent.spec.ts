@@ -3,9 +3,7 @@ import { MAX_PREFETCH_WAIT_MS } from '@synod/wire';
 import type { AgentMessage } from '../../shared/protocol/guard-protocol.js';
 import { Bench, ENDED, processOf, ref, spec } from './agent-bench.spec-support.js';
 import { endReport, NO_TAILS } from '../../shared/reports/attempt-report.js';
-import { NO_RULES } from './start-order.js';
 import { MAX_REPORT_DELAY_MS } from './report-batcher.js';
-import { WorkerAgent } from './worker-agent.js';
 
 describe('the worker agent', () => {
   test('holds back an attempt whose lease would lapse at once, and starts one without a lease before any heartbeat', () => {
@@ -85,14 +83,6 @@ describe('the worker agent', () => {
     bench.problem = undefined;
     assign('next', 5);
     expect(bench.ordered).toEqual(['runs.1', 'fails.1', 'next.1']);
-  });
-
-  test('keeps starting attempts if the coordinator is too old to undo a drain', () => {
-    const bench = new Bench();
-    bench.problem = 'no space left';
-    bench.canBeHindered = false;
-    bench.agent.assigned([{ ref: ref('job', 1), spec: spec({ mode: 'atLeastOnce' }) }]);
-    expect(bench.ordered).toEqual(['job.1']);
   });
 
   test('a cancellation without grace sends only the immediate stop order', () => {
@@ -225,24 +215,12 @@ describe('the worker agent', () => {
   });
 });
 
-describe('a job that names secrets', () => {
-  const named = spec({ task: { ...spec().task, secrets: { PW: 'db' } } as JobSpec['task'] });
-
-  test.each([
-    ['fails on an agent that has none', undefined, 'failed'],
-    ['is not given to an older guard that connects later', '/secrets', 'lost'],
-  ])('%s', async (_, secrets, outcome) => {
-    const bench = new Bench();
-    const { options, modules } = bench.agent;
-    const guard = { ...modules.guard, supports: (feature: string) => feature !== 'secrets' };
-    const agent = new WorkerAgent({ ...options, rules: { ...NO_RULES, secrets } }, { ...modules, guard });
-    bench.connected = false;
-    agent.assigned([{ ref: ref('a', 1), spec: { ...named, mode: 'atLeastOnce' } }]);
-    bench.connected = true;
-    await agent.guardWelcomed([]);
-    expect(bench.sent.filter(({ type }) => type === 'start')).toEqual([]);
-    expect(bench.spooled.get('a.1')?.report?.end?.outcome).toBe(outcome);
-  });
+test('a job that names secrets fails on an agent that has none', () => {
+  const bench = new Bench();
+  const task = { ...spec().task, secrets: { PW: 'db' } } as JobSpec['task'];
+  bench.agent.assigned([{ ref: ref('a', 1), spec: spec({ task }) }]);
+  expect(bench.sent.filter(({ type }) => type === 'start')).toEqual([]);
+  expect(bench.spooled.get('a.1')?.report?.end?.outcome).toBe('failed');
 });
 
 describe('an agent that prefetches', () => {

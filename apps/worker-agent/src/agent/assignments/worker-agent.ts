@@ -1,7 +1,6 @@
 import { assert, type Clock, type Logger, type Timers } from '@synod/base';
 import { attemptReportToWire, compareFencingTokens } from '@synod/contracts';
 import type { AttemptRef, AttemptReport, FencingToken } from '@synod/jobs';
-import { namesSecretFiles } from '@synod/jobs';
 import { ReportOutbox, WorkerLease } from '@synod/rpc';
 import { MAX_PREFETCH_WAIT_MS } from '@synod/wire';
 import type {
@@ -9,7 +8,6 @@ import type {
   AttemptEnding,
   AttemptProcess,
   AttemptSnapshot,
-  GuardFeature,
   StartOrder,
   StopOrder,
 } from '../../shared/protocol/guard-protocol.js';
@@ -58,11 +56,8 @@ export interface WorkerAgentModules {
   readonly guard: {
     isConnected(): boolean;
     send(message: AgentMessage): void;
-    /**
-     * Whether the guard (the helper process that runs jobs) supports this feature. If this method is absent, the guard
-     * is assumed to support every feature.
-     */
-    supports?(feature: GuardFeature): boolean;
+    /** Whether the guard passes its whole environment on to jobs, as a guard of version 0.8 does. */
+    leaksEnvironment?(): boolean;
   };
   /** Asks for the starts of these attempts to be passed to {@link WorkerAgent.guardStarted} without any delay. */
   hurryStarts?(keys: readonly string[]): void;
@@ -74,10 +69,9 @@ export interface WorkerAgentModules {
   readonly health?: Pick<HostHealth, 'problem' | 'failed'>;
   /**
    * Tells the cluster why this host can't run jobs. An undefined `reason` means that the host has recovered. The
-   * cluster receives this message before any attempt report that is sent later. Returns false if the message can't be
-   * sent.
+   * cluster receives this message before any attempt report that is sent later.
    */
-  reportUnhealthy?(reason: string | undefined): boolean;
+  reportUnhealthy?(reason: string | undefined): void;
   /** The container engine. Absent if the agent runs no containers. */
   readonly containers?: Pick<ContainerHost, 'problem' | 'gpuProblem' | 'failed' | 'welcomed' | 'orderFor'> | undefined;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
@@ -111,7 +105,6 @@ const MIN_LEASE_LEFT_MS = 500;
 
 const GIVEN_BACK = 'given back before it started, because the worker stayed full';
 const RECALLED = 'given back before it started, because the cluster recalled it';
-const OLD_GUARD = 'its guard is of an older release';
 
 const NOT_STARTED = { errorType: 'notStarted' } as const;
 const HOST_CANNOT_START = { ...NOT_STARTED, causedByHost: true } as const;
@@ -264,7 +257,6 @@ export class WorkerAgent {
       const refusal = spec && refusalOf(spec, this.options.rules ?? NO_RULES);
       if (spec === undefined) this.#endWithoutGuard(held, 'lost', 'this agent is too old to understand the job');
       else if (refusal !== undefined) this.#endWithoutGuard(held, 'failed', refusal);
-      else if (this.#lacks(spec)) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
       else if (this.#givesBack(held)) this.#endWithoutGuard(held, 'lost', DRAINED.message);
       else this.#waiting.add(held);
     }
@@ -377,11 +369,6 @@ export class WorkerAgent {
    */
   async guardWelcomed(snapshots: readonly AttemptSnapshot[]): Promise<void> {
     const known = new Set(snapshots.map((it) => it.key));
-    // Find the waiting attempts that this guard (the helper process that runs jobs) is too old to run. Attempts that
-    // were assigned while no guard was connected have not been checked yet.
-    const unsupported = [...this.#waiting].filter(({ spec }) => spec !== undefined && this.#lacks(spec));
-    for (const held of unsupported) this.#waiting.delete(held);
-    for (const held of unsupported) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
     for (const snapshot of snapshots) this.#reconcile(snapshot);
     const orphans = this.#held.withGuard().filter((it) => !known.has(it.key) && !this.#uploads.isRunning(it));
     this.modules.guard.send({ type: 'heard', heardAtMs: this.#lease.heardAtMs });
@@ -432,8 +419,8 @@ export class WorkerAgent {
     this.#startWaiting();
   }
 
-  #reportUnhealthy(problem: string | undefined): boolean {
-    return this.modules.reportUnhealthy?.(problem === undefined ? undefined : `can't run jobs: ${problem}`) ?? false;
+  #reportUnhealthy(problem: string | undefined): void {
+    this.modules.reportUnhealthy?.(problem === undefined ? undefined : `can't run jobs: ${problem}`);
   }
 
   /** Aborts all downloads and uploads, and starts no more attempts. Call it before the spool is closed. */
@@ -471,25 +458,6 @@ export class WorkerAgent {
     return this.#held.withGuard().filter((it) => !(this.#draining && it.atMostOnce));
   }
 
-  /**
-   * Whether the guard process is too old to run this job. That can happen because the guard keeps running while the
-   * agent is upgraded.
-   */
-  #lacks({ task, webhookBody, storedInputs }: AssignedSpec): boolean {
-    const { guard } = this.modules;
-    if (guard.supports === undefined || !guard.isConnected()) return false;
-    if (namesSecretFiles(task) && !guard.supports('secrets')) return true;
-    if (webhookBody !== undefined && !guard.supports('webhooks')) return true;
-    const usesProxy = this.options.rules?.http.proxy?.isEnabled === true;
-    if (task.kind === 'http' && usesProxy && !guard.supports('proxy')) return true;
-    if (task.kind === 'http') return !guard.supports(task.maxSnoozes === undefined ? 'http' : 'snoozing');
-    if (task.kind === 'exec' && task.image !== undefined && !guard.supports('containers')) return true;
-    if (hasFiles(task) && !guard.supports('files')) return true;
-    if (task.kind === 'exec' && (task.outputs ?? storedInputs) !== undefined && !guard.supports('values')) return true;
-    if (task.kind === 'exec' && task.script !== undefined && !guard.supports('results')) return true;
-    return task.kind === 'exec' && task.limits !== undefined && !guard.supports('limits');
-  }
-
   #reconcile(snapshot: AttemptSnapshot): void {
     this.#dropGivenBack(refFromProcess(snapshot));
     const held = this.#held.get(snapshot.key) ?? this.#held.adopt(refFromProcess(snapshot), snapshot.leaseMs);
@@ -505,7 +473,8 @@ export class WorkerAgent {
   #startWaiting(): void {
     if (this.#waiting.size === 0 || this.#stopping) return;
     const problem = this.modules.health?.problem;
-    if (problem !== undefined && this.#reportUnhealthy(problem)) {
+    if (problem !== undefined) {
+      this.#reportUnhealthy(problem);
       return this.#giveBackWaiting(() => true, `the host can't run jobs: ${problem}`);
     }
     if (!this.modules.guard.isConnected()) return;
@@ -577,7 +546,7 @@ export class WorkerAgent {
     if (task.kind !== 'exec') return order;
     if (task.image === undefined) {
       const withheld = this.options.rules?.withheld;
-      const needsBlanks = withheld !== undefined && this.modules.guard.supports?.('keepEnv') === false;
+      const needsBlanks = withheld !== undefined && this.modules.guard.leaksEnvironment?.() === true;
       const command = needsBlanks ? withBlankedVariables(order, withheld) : order;
       return task.script === undefined ? command : scriptCommand(command, task.script);
     }

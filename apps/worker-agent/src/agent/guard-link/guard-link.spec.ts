@@ -8,6 +8,7 @@ import { createDataDirectory, dataDirectory, guardSocketPath } from '../../share
 import { GuardLink } from './guard-link.js';
 import {
   encodeLine,
+  GUARD_FEATURES,
   GUARD_PROTOCOL_VERSION,
   LineReader,
   type AgentMessage,
@@ -16,7 +17,7 @@ import {
 afterAll(cleanUp);
 
 /** Connects a link to a fake guard, which records the messages that follow the hello. */
-async function connectedLink() {
+async function connectedLink(features: readonly string[] = GUARD_FEATURES) {
   const directory = dataDirectory(temporaryFolder());
   createDataDirectory(directory);
   const received: AgentMessage[] = [];
@@ -26,7 +27,10 @@ async function connectedLink() {
       for (const line of lines.push(chunk)) {
         const message = JSON.parse(line) as AgentMessage;
         if (message.type !== 'hello') received.push(message);
-        else socket.write(encodeLine({ type: 'welcome', version: GUARD_PROTOCOL_VERSION, pid: 1, attempts: [] }));
+        else
+          socket.write(
+            encodeLine({ type: 'welcome', version: GUARD_PROTOCOL_VERSION, pid: 1, attempts: [], features }),
+          );
       }
     });
   });
@@ -48,6 +52,16 @@ async function connectedLink() {
   server.close();
   return { link, clock, received };
 }
+
+test.each([
+  ['this version is given jobs', GUARD_FEATURES, false],
+  ['version 0.8 is given jobs', GUARD_FEATURES.filter((feature) => feature !== 'keepEnv'), false],
+  ['version 0.2 is connected, but too old for jobs', ['http', 'limits', 'secrets', 'results'], true],
+])('a guard of %s', async (_, features, isTooOld) => {
+  const { link } = await connectedLink(features);
+  expect([link.connected, link.isTooOld]).toEqual([true, isTooOld]);
+  await link.stop('leave');
+});
 
 describe('the attempts that a guard may forget', () => {
   test('are sent together, ahead of the next message', async () => {

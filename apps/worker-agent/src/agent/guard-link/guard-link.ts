@@ -14,7 +14,6 @@ import {
   type AttemptEnding,
   type AttemptProcess,
   type AttemptSnapshot,
-  type GuardFeature,
   type GuardMessage,
   type ReportTarget,
 } from '../../shared/protocol/guard-protocol.js';
@@ -42,7 +41,7 @@ export interface GuardListener {
 /** How long to wait for the guard (the process that supervises jobs) to answer before treating it as broken. */
 const WELCOME_TIMEOUT_MS = 5_000;
 
-/** An older guard puts the results of all attempts that have ended into its welcome, which is one line. */
+/** A guard that is too old puts the results of all attempts that have ended into its welcome, which is one line. */
 const MAX_GUARD_LINE_BYTES = 256 * 1024 * 1024;
 
 /** The initial delay before retrying after the guard (the process that supervises jobs) failed to start. */
@@ -84,11 +83,16 @@ export class GuardLink {
   }
 
   /**
-   * True if the connected guard (the process that supervises jobs) supports this feature. The guard may run an older
-   * Synod version than the agent.
+   * Whether the guard is too old to be given jobs. The agent still takes over the attempts that such a guard has, so
+   * that they finish and are reported.
    */
-  supports(feature: GuardFeature): boolean {
-    return this.#features.has(feature);
+  get isTooOld(): boolean {
+    return this.connected && !this.#features.has('resultCopies');
+  }
+
+  /** Whether the guard passes its whole environment on to jobs, as a guard of version 0.8 does. */
+  get leaksEnvironment(): boolean {
+    return !this.#features.has('keepEnv');
   }
 
   /** Connects to the guard process, starting it if necessary. Throws `guardUnusable` if no guard can be started. */

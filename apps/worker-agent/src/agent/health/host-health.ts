@@ -8,8 +8,8 @@ export interface HostHealthModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Logger;
-  /** Returns why the attempts directory can't be written to, or undefined if it can. */
-  readonly shortage: () => string | undefined;
+  /** Returns a problem that shows without starting a job, such as a full disk, or undefined if there is none. */
+  readonly findProblem: () => string | undefined;
   readonly hasGuard: () => boolean;
   /**
    * Asks the guard process to run a no-op command, to test whether jobs can start. The outcome is passed to {@link
@@ -56,8 +56,8 @@ export class HostHealth {
     const nowMs = this.modules.clock.monotonicMs();
     if (this.#problem === undefined && nowMs - this.#checkedAtMs >= FRESH_MS) {
       this.#checkedAtMs = nowMs;
-      const shortage = this.modules.shortage();
-      if (shortage !== undefined) this.failed(shortage);
+      const problem = this.modules.findProblem();
+      if (problem !== undefined) this.failed(problem);
     }
     return this.#problem;
   }
@@ -75,7 +75,7 @@ export class HostHealth {
   /** Handles the outcome of the no-op command that tests whether this host can run jobs again. */
   tried({ outcome, message }: Pick<AttemptEnding, 'outcome' | 'message'>): void {
     if (this.#problem === undefined) return;
-    const problem = outcome === 'lost' ? message : this.modules.shortage();
+    const problem = outcome === 'lost' ? message : this.modules.findProblem();
     if (problem !== undefined) return this.failed(problem);
     this.#problem = undefined;
     this.modules.log.info({}, 'this host can run jobs again');
@@ -86,7 +86,7 @@ export class HostHealth {
     const hasGuard = this.modules.hasGuard();
     if (!hasGuard && !this.#hadGuard) this.failed('its guard died, and no other could be started yet');
     this.#hadGuard = hasGuard;
-    if (this.problem !== undefined && this.modules.shortage() === undefined) this.modules.tryStart();
+    if (this.problem !== undefined && this.modules.findProblem() === undefined) this.modules.tryStart();
   }
 }
 

@@ -25,7 +25,7 @@ export interface AgentProcessOptions {
 
 export interface AgentProcessModules {
   readonly agent: WorkerAgent;
-  readonly guard: Pick<GuardLink, 'start' | 'stop'>;
+  readonly guard: Pick<GuardLink, 'start' | 'stop' | 'isTooOld'>;
   readonly session: WorkerSession;
   readonly heartbeats: Heartbeats;
   readonly logs: Pick<LogPusher, 'stop'>;
@@ -155,7 +155,8 @@ export class AgentProcess {
     await this.#within(DECIDED_TIMEOUT_MS, session.drain('its agent is replaced'));
     await this.#within(ORDERED_TIMEOUT_MS, agent.untilAllOrdered());
     session.stop();
-    await guard.stop('leave');
+    // A guard that is too old stays only for its running attempts. The next agent starts a new guard.
+    await guard.stop(guard.isTooOld && agent.running === 0 ? 'retire' : 'leave');
   }
 
   async #end(): Promise<void> {

@@ -78,8 +78,8 @@ export class FakeSession {
       this.hello = message.hello;
       if (this.coordinator.newestIncarnation > Number(message.hello.incarnation)) return this.#refuse();
       this.coordinator.newestIncarnation = Number(message.hello.incarnation);
-      const { clusterId, coordinatorId, heartbeatIntervalMs, outdated, knowsReady } = this.coordinator;
-      this.send({ welcome: { clusterId, coordinatorId, heartbeatIntervalMs, outdated, knowsReady } });
+      const { clusterId, coordinatorId, heartbeatIntervalMs, outdated } = this.coordinator;
+      this.send({ welcome: { clusterId, coordinatorId, heartbeatIntervalMs, outdated } });
       for (const assign of this.coordinator.standingAssignments) assign(this);
     } else if (message.reports) {
       this.reports.push(...message.reports.reports);
@@ -127,10 +127,6 @@ export class FakeCoordinator {
   clusterId = 'cluster-1';
   coordinatorId = 'c1';
   acknowledges = true;
-  /**
-   * Set to false to imitate early Synod releases, in which a draining agent can't declare itself ready for jobs again.
-   */
-  knowsReady = true;
   outdated: { jobId: string; attempt: number; fencingToken: string }[] = [];
   newestIncarnation = 0;
   /** The leader's ballot, which is sent in heartbeat responses. If undefined, no heartbeat is confirmed. */

@@ -23,16 +23,10 @@ export interface SessionOwnerModules {
   readonly agent: WorkerAgent;
   readonly heartbeats: Heartbeats;
   readonly log: Logger;
-  /**
-   * Returns true if the process that runs the jobs (the guard) can run HTTP tasks. Called at the start of each session
-   * with a coordinator. If this function is omitted, the answer is false.
-   */
-  readonly runsHttp?: () => boolean;
-  /**
-   * Returns true if the process that runs the jobs (the guard) can pass results between workflow steps. Called at the
-   * start of each session with a coordinator. If this function is omitted, the answer is false.
-   */
-  readonly runsParts?: () => boolean;
+  /** Whether the worker runs HTTP tasks. Defaults to false. */
+  readonly runsHttp?: boolean;
+  /** Whether the worker passes results between workflow steps. Defaults to false. */
+  readonly runsParts?: boolean;
   /** Returns the optional features that this agent supports. Called at the start of each session with a coordinator. */
   readonly features?: () => readonly WorkerFeature[];
   /** Returns labels that describe the host's present state. Called at the start of each session with a coordinator. */
@@ -77,9 +71,9 @@ export class AgentSessionOwner implements SessionOwner {
     const resources = this.modules.host?.resources;
     const abilities = {
       runsExec: true,
-      runsHttp: this.modules.runsHttp?.() ?? false,
+      runsHttp: this.modules.runsHttp ?? false,
       handlers: [],
-      runsParts: this.modules.runsParts?.() ?? false,
+      runsParts: this.modules.runsParts ?? false,
       features: [...(this.modules.features?.() ?? [])],
       resources: this.modules.withholdsGpus?.() ? { ...resources, gpu: 0 } : resources,
     };

@@ -17,8 +17,8 @@ export const GUARD_PROTOCOL_VERSION = 1;
 export const MAX_LINE_BYTES = 16 * 1024 * 1024;
 
 /**
- * Optional capabilities of the guard (the process that runs the jobs), which an older guard may lack. The guard lists
- * its capabilities in its `welcome` message.
+ * The capabilities that the guard (the process that runs the jobs) lists in its `welcome` message. An agent that is
+ * rolled back to version 0.8 takes this guard over, and uses only the capabilities that it finds there.
  */
 export const GUARD_FEATURES = [
   'http',
@@ -34,7 +34,6 @@ export const GUARD_FEATURES = [
   'resultCopies',
   'keepEnv',
 ] as const;
-export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
 /** Restricts which networks HTTP tasks may reach, and says how they get there. */
 export interface HttpRules {
@@ -106,10 +105,7 @@ export interface StartOrder {
    * no limit.
    */
   readonly leaseMs: number;
-  /**
-   * The resource limits of the command's process. Only a guard that lists `limits` in its `welcome` message supports
-   * this field.
-   */
+  /** The resource limits of the command's process. */
   readonly limits?: ExecLimits;
   /** The memory that the job has reserved. When memory runs out, only its use beyond that counts against it. */
   readonly reservedMemoryBytes?: number;
@@ -122,44 +118,24 @@ export interface StartOrder {
   readonly confined?: boolean;
   /** Parent of the working directories of attempts that run as another user. Default: a temporary directory. */
   readonly workDirectory?: string;
-  /**
-   * True if the agent has already created the working directory and put the job's files into it. Only a guard that
-   * lists `files` in its `welcome` message supports this field.
-   */
+  /** True if the agent has already created the working directory and put the job's files into it. */
   readonly prepared?: boolean;
-  /**
-   * The path of each secret's file, by environment variable or HTTP header name. Only a guard that lists `secrets` in
-   * its `welcome` message supports this field.
-   */
+  /** The path of each secret's file, by environment variable or HTTP header name. */
   readonly secretFiles?: Readonly<Record<string, string>>;
   /**
    * Secret values, in base64, that must be masked in the command's output or the HTTP response. The secrets in
    * `secretFiles` are masked as well.
    */
   readonly hidden?: readonly string[];
-  /**
-   * For a workflow step: the results of earlier steps, by step name. Only a guard that lists `results` in its `welcome`
-   * message supports this field.
-   */
+  /** For a workflow step: the results of earlier steps, by step name. */
   readonly results?: Readonly<Record<string, string>>;
-  /**
-   * The content of the file `$SYNOD_WEBHOOK_BODY`, in base64. Only a guard that lists `webhooks` in its `welcome`
-   * message supports this field.
-   */
+  /** The content of the file `$SYNOD_WEBHOOK_BODY`, in base64. */
   readonly webhookBody?: string;
-  /**
-   * The HTTP request to send instead of starting a process. Only a guard that lists `http` in its `welcome` message
-   * supports this field.
-   */
+  /** The HTTP request to send instead of starting a process. */
   readonly request?: RequestOrder;
-  /**
-   * The container to run the command in. Only a guard that lists `containers` in its `welcome` message supports this
-   * field.
-   */
+  /** The container to run the command in. */
   readonly container?: ContainerOrder;
-  /**
-   * Set if the cluster has a value store. Only a guard that lists `values` in its `welcome` message supports this field.
-   */
+  /** Set if the cluster has a value store. */
   readonly values?: ValuesOrder;
 }
 
@@ -336,10 +312,7 @@ export type GuardMessage =
       readonly version: number;
       readonly pid: number;
       readonly attempts: readonly AttemptSnapshot[];
-      /**
-       * The optional capabilities that this guard process supports (see {@link GUARD_FEATURES}). A guard from Synod's
-       * first release omits this field.
-       */
+      /** See {@link GUARD_FEATURES}. A guard that is too old may omit this field. */
       readonly features?: readonly string[];
     }
   | { readonly type: 'started'; readonly process: AttemptProcess }

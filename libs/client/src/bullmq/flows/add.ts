@@ -6,7 +6,7 @@ import { envelopeOf, type Child } from '../jobs/envelope.js';
 import { findJob } from '../jobs/find.js';
 import { setLimitKey } from '../jobs/limit-key.js';
 import { MAX_DURATION_MS, keepOf, specOf } from '../jobs/spec.js';
-import { answerOf, refusingOldCluster } from '../jobs/submit.js';
+import { answerOf } from '../jobs/submit.js';
 import { mapInParallel } from '../lists.js';
 import { keyOf, labelOf, queueNameOf } from '../names.js';
 import { FIXED_FLOWS, checkNotRepeated } from '../refusals.js';
@@ -162,7 +162,7 @@ export async function addFlows(scope: Scope, entries: readonly Entry[]): Promise
   const specs = batch.map(({ root, single }) => single?.spec ?? workflowOf(scope, root));
   const results = await scope.client.submitBatch(specs).catch((error: unknown) => {
     if (hasCode(error, 'failedPrecondition') && error.facts.reason === 'UNIQUE_KEY_TAKEN') refuseTakenId();
-    return refusingOldCluster(specs)(error);
+    throw error;
   });
   for (const { root, single } of planned) if (single?.submit) ids.set(root, await single.submit());
   await mapInParallel([...batch.entries()], async ([index, { root, rootScope, single }]) => {

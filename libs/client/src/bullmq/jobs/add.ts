@@ -8,7 +8,7 @@ import { envelopeOf, type Envelope } from './envelope.js';
 import { readId } from './find.js';
 import { setLimitKey } from './limit-key.js';
 import { singleSpecOf } from './spec.js';
-import { answerOf, refusingOldCluster, submitJob, type Addition } from './submit.js';
+import { answerOf, type Addition } from './submit.js';
 
 /** These keep a batch within the cluster's limits on one submission that has unique keys. */
 const MAX_BATCH_JOBS = 1_000;
@@ -32,7 +32,7 @@ async function submitAll(scope: Scope, additions: readonly Addition[]): Promise<
   let batchBytes = 0;
   const flush = async () => {
     const specs = batch.map(({ spec }) => spec);
-    const results = await scope.client.submitBatch(specs).catch(refusingOldCluster(specs));
+    const results = await scope.client.submitBatch(specs);
     const answers = await mapInParallel([...results.entries()], ([index, result]) =>
       answerOf(scope, batch[index] as Addition, result),
     );
@@ -69,7 +69,7 @@ export function addMethods(scope: Scope, queueName: string) {
     async addJob(job) {
       const addition = translate(job);
       const originalId = addition.findOriginal && (await addition.findOriginal());
-      return originalId ?? addition.submit?.() ?? answerOf(scope, addition, await submitJob(scope, addition.spec));
+      return originalId ?? addition.submit?.() ?? answerOf(scope, addition, await scope.client.submit(addition.spec));
     },
 
     async addJobs(entries, onJobAdded) {

@@ -1,5 +1,5 @@
 import type { Job, SynodClient } from '../../index.js';
-import { hasCode, ignoring, refuse } from '../errors.js';
+import { ignoring } from '../errors.js';
 import type { Scope } from '../scope.js';
 import { textOf, type RowLine } from './envelope.js';
 import { getRecord, readShownEnvelope } from './find.js';
@@ -37,16 +37,6 @@ async function clearOutput(client: SynodClient, job: Job, keptRows: readonly Row
     return { attempt: record.attempt, stdout: Buffer.from(stdout), stderr: record.stderrTail };
   });
   if (!hasChanges) return;
-  try {
-    await client.change(jobId, { clearOutput: true, keptOutput, ifRevision: revision });
-  } catch (error) {
-    if (hasCode(error, 'failedPrecondition') && error.facts.reason === 'FEATURE_LEVEL_TOO_LOW') {
-      refuse(
-        'Clearing the log of a job that is not active, in a cluster older than 0.7,',
-        'upgrade the cluster, or do it in the processor',
-      );
-    }
-    // The job has been removed, and its record is gone.
-    if (!hasCode(error, 'notFound')) throw error;
-  }
+  // The job may have been removed, and its record is then gone.
+  await client.change(jobId, { clearOutput: true, keptOutput, ifRevision: revision }).catch(ignoring('notFound'));
 }

@@ -9,7 +9,7 @@ import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { findJob, readEnvelope, readId } from './find.js';
 import { isPrefetched, stateOf } from './json.js';
-import { answerOf, submitJob, type Addition } from './submit.js';
+import { answerOf, type Addition } from './submit.js';
 import { findThrottling, isThrottling, readTtl, submitThrottled } from './throttle.js';
 
 /** The longest lifetime of an idempotency key. */
@@ -48,16 +48,16 @@ async function submitOrUpdate(scope: Scope, addition: Addition, options: Dedupli
     findThrottlingId(scope, options.id),
   ]);
   if (!holder && throttlingId !== undefined) return throttlingId;
-  if (!holder) return answerOf(scope, addition, await submitJob(scope, spec));
+  if (!holder) return answerOf(scope, addition, await scope.client.submit(spec));
   if (jobId && spec.alias === holder.spec.alias) return jobId;
 
   const replaces = options.replace && stateOf(holder) === 'delayed';
   if (!replaces && !(options.keepLastIfActive && (await hasStarted(scope, holder)))) {
-    const result = await submitJob(scope, spec);
+    const result = await scope.client.submit(spec);
     if (options.reschedule && result.jobId === holder.jobId) await moveStart(scope, holder, spec);
     return answerOf(scope, addition, result);
   }
-  const result = await submitJob(scope, { ...spec, onDuplicate: 'replace' });
+  const result = await scope.client.submit({ ...spec, onDuplicate: 'replace' });
   const isIdTaken = result.duplicate && result.jobId !== holder.jobId && result.jobId !== kept?.jobId;
   if (jobId && isIdTaken) return jobId;
   if (!replaces) {

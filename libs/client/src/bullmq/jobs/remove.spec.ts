@@ -19,14 +19,3 @@ it('a job that has run since it was listed does not count as removed', async () 
   });
   expect(await removeJobs(scope, waitingJobs(3))).toEqual([true, false, false]);
 });
-
-it('a job that an older cluster refuses fails the removal, but only after the other jobs are removed', async () => {
-  const cancelled: string[] = [];
-  const scope = scopeWith(async (jobId) => {
-    if (jobId === 'j0') throw clientError('failedPrecondition', 'the job is assigned');
-    cancelled.push(jobId);
-    return { alreadyFinal: false };
-  });
-  await expect(removeJobs(scope, waitingJobs(100))).rejects.toThrow('were not removed');
-  expect(cancelled).toHaveLength(99);
-});

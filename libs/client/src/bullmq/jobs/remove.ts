@@ -1,6 +1,6 @@
 import type { IQueueBackend } from 'bullmq';
 import { isFinal, type Job, type JobSetFilter } from '../../index.js';
-import { hasCode, ignoring, ownedByScheduler, refuse, retryOnConflict, warn } from '../errors.js';
+import { ignoring, ownedByScheduler, refuse, retryOnConflict, warn } from '../errors.js';
 import { flowsEmptiedBy, isNeededInFlow, removeFlow } from '../flows/changes.js';
 import { ROOT_STEP } from '../flows/ids.js';
 import { FLOW_LABELS } from '../flows/parents.js';
@@ -67,23 +67,12 @@ export async function removeJobs(
   for (const flowId of await flowsEmptiedBy(scope, jobs.filter(isPendingStep))) {
     if (await removeFlow(scope, flowId)) removedFlows.add(flowId);
   }
-  let refusedCount = 0;
-  // A coordinator of 0.7 refuses a prefetched job whose worker doesn't answer. The other jobs are removed all the same.
-  const countRefusal = (error: unknown): false => {
-    if (!hasCode(error, 'failedPrecondition')) throw error;
-    refusedCount += 1;
-    return false;
-  };
-  const removed = await mapInParallel(jobs, async (job) => {
+  return mapInParallel(jobs, async (job) => {
     if (isPendingStep(job)) return removedFlows.has(job.parent);
     if (await belongsToScheduler(scope, job)) return false;
-    if (!isFinal(job.state)) return removeWhileIn(scope, job, [stateOf(job), ...states]).catch(countRefusal);
+    if (!isFinal(job.state)) return removeWhileIn(scope, job, [stateOf(job), ...states]);
     return removeJob(scope, job).catch(ignoring('aborted', 'failedPrecondition'));
   });
-  if (refusedCount === 0) return removed;
-  throw new Error(
-    `${refusedCount} jobs were not removed, because the worker that has prefetched them doesn't answer: try again.`,
-  );
 }
 
 async function cancelAll({ client }: Scope, filter: JobSetFilter): Promise<void> {
@@ -102,7 +91,7 @@ async function removeById(scope: Scope, id: string, removeChildren: boolean): Pr
   if (await belongsToScheduler(scope, job)) throw ownedByScheduler(id);
   if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
   if (await isNeededInFlow(scope, job)) refuse('Removing a part of a flow', "remove the flow's root with its children");
-  // A coordinator of 0.7 refuses a prefetched job whose worker doesn't answer.
+  // The cluster refuses to delete a finished job that has been retried meanwhile, or whose flow still runs.
   const isRemoved = await removeJob(scope, job).catch(ignoring('failedPrecondition'));
   if (isRemoved === undefined) return 0;
   return isRemoved ? 1 : removeById(scope, id, removeChildren);

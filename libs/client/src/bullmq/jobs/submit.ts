@@ -1,5 +1,4 @@
-import type { HandlerJob, JobSpec, SubmitResult } from '../../index.js';
-import { hasCode, refuse } from '../errors.js';
+import type { HandlerJob, SubmitResult } from '../../index.js';
 import type { Scope } from '../scope.js';
 import { getRecord, readId } from './find.js';
 
@@ -12,24 +11,6 @@ export interface Addition {
   readonly submit?: () => Promise<string>;
   /** Set if the job may duplicate one that the cluster wouldn't notice. It returns that job's id, if there is one. */
   readonly findOriginal?: () => Promise<string | undefined>;
-}
-
-/** Returns a rejection handler that refuses specs with aliases if the cluster is too old for them. */
-export function refusingOldCluster(specs: readonly JobSpec[]): (error: unknown) => never {
-  return (error) => {
-    const isTooOld = hasCode(error, 'failedPrecondition') && error.facts.reason === 'FEATURE_LEVEL_TOO_LOW';
-    if (isTooOld && specs.some(({ alias, workflow }) => alias ?? workflow?.steps.some(({ job }) => job?.alias))) {
-      refuse(
-        "In a cluster older than 0.7, a jobId together with deduplication or on a flow's child",
-        'upgrade the cluster, or leave the jobId out',
-      );
-    }
-    throw error;
-  };
-}
-
-export function submitJob({ client }: Scope, spec: HandlerJob): Promise<SubmitResult> {
-  return client.submit(spec).catch(refusingOldCluster([spec]));
 }
 
 /** Returns BullMQ's answer to a submission: the job's id, or that of the job which has its deduplication id. */

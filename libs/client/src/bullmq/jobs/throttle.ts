@@ -2,12 +2,12 @@
 // by hand ends that time, but the cluster can't free such a key. So the removal leaves an end mark, which is a cancelled
 // job that BullMQ doesn't see. The idempotency key of each later job depends on the newest marks.
 import { SynodClientError, type Job, type SubmitResult } from '../../index.js';
-import { hasCode, ignoring, refuse } from '../errors.js';
+import { ignoring } from '../errors.js';
 import { collect, mapInParallel } from '../lists.js';
 import { hashOf, keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { newestWithKey } from './find.js';
-import { refusingOldCluster, type Addition } from './submit.js';
+import type { Addition } from './submit.js';
 
 const TTL_LABEL = 'bullmq.ttl';
 /** Each job names the mark that it follows, so that one read of the id's newest job finds that mark too. */
@@ -83,12 +83,7 @@ export async function submitThrottled(
     );
   } catch (error) {
     if (error instanceof SynodClientError && error.facts.reason === 'IDEMPOTENCY_KEY_REUSED') return undefined;
-    if (hasCode(error, 'invalidArgument') && error.message.includes('must be from 1000'))
-      refuse(
-        'In a cluster older than 0.7, a deduplication ttl below 1 second',
-        'upgrade the cluster, or use a longer ttl',
-      );
-    return refusingOldCluster([spec])(error);
+    throw error;
   }
 }
 

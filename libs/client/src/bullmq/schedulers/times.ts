@@ -5,8 +5,6 @@ import { clockRuleOf } from './clock-changes.js';
 import { translatePattern } from './pattern.js';
 
 const SECOND_MS = 1_000;
-const TIMES_PER_PREVIEW = 100;
-const MAX_PREVIEWED_RUNS = 10_000;
 
 /** A scheduler's options as BullMQ passes them, with its dates in Unix milliseconds. */
 export interface Repeat {
@@ -86,19 +84,4 @@ export function timeFields({
 }: Times): Pick<ScheduleSpec, 'timing' | 'startAtMs' | 'endAtMs'> {
   if (endAtMs < startAtMs) return { timing: { onRequest: true } };
   return { timing, startAtMs, ...(endAtMs < Infinity && { endAtMs }) };
-}
-
-/** Ends the times after the next `count` of them, for a cluster that can't count runs. */
-export async function firstTimes({ client }: Scope, times: Times, count: number): Promise<Times> {
-  if (count === Infinity) return times;
-  const { timing, startAtMs, endAtMs } = times;
-  let lastMs = Math.max(startAtMs - 1, Date.now());
-  if ('everyMs' in timing) return { ...times, endAtMs: Math.min(endAtMs, lastMs + count * timing.everyMs) };
-  if (count > MAX_PREVIEWED_RUNS)
-    refuse(`A pattern with a limit above ${MAX_PREVIEWED_RUNS}`, 'upgrade the cluster to 0.7, or use endDate');
-  for (let left = count; left > 0; left -= TIMES_PER_PREVIEW) {
-    const next = await client.schedules.preview(timing, { afterMs: lastMs, count: Math.min(left, TIMES_PER_PREVIEW) });
-    lastMs = next.at(-1) ?? lastMs;
-  }
-  return { ...times, endAtMs: Math.min(endAtMs, lastMs) };
 }

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { HandlerJob, Job, JobSpec, Schedule } from '../../index.js';
-import { hasCode, ignoring, retryOnConflict, warn } from '../errors.js';
+import { ignoring, retryOnConflict } from '../errors.js';
 import { encode, loadEnvelope, type Envelope } from '../jobs/envelope.js';
 import { getRecord, readEnvelope } from '../jobs/find.js';
 import type { Scope } from '../scope.js';
 import { pendingRuns, removeRun } from './pending-runs.js';
-import { firstTimes, hasSameTiming, timeFields, timesOf, type Repeat } from './times.js';
+import { hasSameTiming, timeFields, timesOf, type Repeat } from './times.js';
 
 const MAX_RUNS = 2 ** 32 - 1;
 /** Marks a removed run that is owed a successor, so that an upsert can finish what an interrupted one has begun. */
@@ -77,17 +77,7 @@ async function setSchedule(scope: Scope, upsert: Upsert): Promise<boolean> {
   const fields = timeFields(times);
   const limited = maxRuns <= MAX_RUNS && fields.startAtMs !== undefined && { maxRuns };
   const condition = { ifRevision: old?.revision ?? 0 };
-  try {
-    await client.schedules.set(scheduleId, { ...fields, ...limited, overlap: 'skipIfPending', job }, condition);
-  } catch (error) {
-    if (!hasCode(error, 'failedPrecondition') || error.facts.reason !== 'FEATURE_LEVEL_TOO_LOW') throw error;
-    const first = await firstTimes(scope, times, Math.min(runsLeft, limit - Number(addsRun)));
-    await client.schedules.set(scheduleId, { ...timeFields(first), overlap: 'bufferOne', job }, condition);
-    warn(
-      "On a cluster below version 0.7, a scheduler's jobs run one after another, so a job that waits for a retry holds up the others, " +
-        'and limit counts skipped times too. Upgrade all coordinators, and upsert the scheduler again.',
-    );
-  }
+  await client.schedules.set(scheduleId, { ...fields, ...limited, overlap: 'skipIfPending', job }, condition);
   return addsRun;
 }
 

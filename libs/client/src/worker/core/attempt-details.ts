@@ -76,16 +76,12 @@ export class AttemptDetails {
     return this.assignment.values;
   }
 
-  get failures(): number | undefined {
-    return this.assignment.triesLeft > 0 ? this.assignment.failedAttempts : undefined;
+  get failures(): number {
+    return this.assignment.failedAttempts;
   }
 
-  get isLastTry(): boolean | undefined {
-    return this.assignment.triesLeft > 0 ? this.assignment.triesLeft === 1 : undefined;
-  }
-
-  get acceptsRetryAdvice(): boolean {
-    return this.assignment.acceptsRetryAdvice;
+  get isLastTry(): boolean {
+    return this.assignment.triesLeft === 1;
   }
 
   get cleansUp(): boolean {

@@ -41,7 +41,7 @@ export interface RecordedEvent {
   readonly jobId: string;
   readonly attempt: number;
   readonly fencingToken: string;
-  /** `unknown` if the worker has stopped first, its coordinator is older than 0.6, or the attempt is no longer kept. */
+  /** `unknown` if the worker has stopped first, or the attempt is no longer kept. */
   readonly outcome: AttemptOutcome | 'unknown';
   /** The job's state, if the job has ended together with this attempt. */
   readonly finalState: Job['state'] | undefined;
@@ -138,7 +138,7 @@ function eventOf(
   outcome: AttemptOutcome,
   durationMs: number,
 ): AttemptEvent {
-  // The report of a snooze carries a failure that only an old cluster records.
+  // A snooze is no error, even if its report has an error type, as that of a patched job does.
   const { errorType = '', message = '' } = end.snoozeMs === undefined ? end : {};
   const isFailure = outcome === 'failed' || outcome === 'timedOut';
   const request = end.retryAdvice?.isRequested ? attempt.retryRequest : undefined;

@@ -95,7 +95,7 @@ function isJobCancelled({ state, durableRun }: HeldAttempt, error: unknown): boo
 /** A misuse of durable steps ends the job, even if the handler has asked for a retry. */
 function endOfMisuse(attempt: HeldAttempt, error: Error): WireAttemptEndInput {
   const end = endOfThrown(attempt, error);
-  if (attempt.acceptsRetryAdvice) end.retryAdvice = { isFinal: true };
+  end.retryAdvice = { isFinal: true };
   return end;
 }
 

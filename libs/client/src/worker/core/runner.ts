@@ -54,7 +54,7 @@ export interface RunnerModules {
   readonly logOutput?: LogOutput | undefined;
   /** Returns the backlog for the cluster's log archive, or undefined if the cluster has none. */
   readonly archiveBacklog?: () => ArchiveBacklog | undefined;
-  /** Without a journal, a handler that uses durable steps fails. */
+  /** Only a test whose handlers use no durable steps may leave this out. */
   readonly journal?: JournalWriter;
   /** Without this, an attempt that needs the value store fails. */
   readonly values?: ValueTransfers;

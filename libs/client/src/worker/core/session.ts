@@ -19,9 +19,15 @@ import {
   FollowedCluster,
 } from '@synod/rpc';
 import { services } from '@synod/wire';
-import type { WireAttemptReportInput, WireHelloInput, WireSessionResponse, WireWelcome } from '@synod/wire';
+import type {
+  WireAssignment,
+  WireAttemptReportInput,
+  WireHelloInput,
+  WireSessionResponse,
+  WireWelcome,
+} from '@synod/wire';
 import { clientError, type SynodClientError } from '../../errors.js';
-import { toClientError } from '../../connection/faults.js';
+import { clusterTooOld, toClientError } from '../../connection/faults.js';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { realTimers } from '../../real-time/timers.js';
 import { systemTime } from '../../system-time.js';
@@ -39,6 +45,9 @@ import { AttemptRunner, NOT_STARTED } from './runner.js';
 import type { Safeguard } from './safeguard.js';
 import { StartQueue } from './start-queue.js';
 import { StoppedHandlers } from './stopped-handlers.js';
+
+/** A cluster that offers this version of the journal has everything else that a handler needs. */
+const MIN_JOURNAL_VERSION = 3;
 
 const SWEEP_INTERVAL_MS = 100;
 /** How long `stop` waits for handlers to return after it has aborted their signals. */
@@ -390,6 +399,7 @@ export class Session {
     this.runner.catchUp();
     if (tailLogs) this.logs.push(tailLogs, address);
     if (assignments) {
+      if (isFromOldCluster(assignments.assignments)) return this.leaveOldCluster();
       for (const it of assignments.assignments) this.runner.assign(it);
       this.heartbeats.assigned();
     }
@@ -399,6 +409,13 @@ export class Session {
       for (const ref of cancellations.attempts) this.runner.cancel(ref);
     }
     if (evictions) for (const ref of evictions.attempts) this.runner.evict(ref);
+  }
+
+  /** Says goodbye before it stops the worker, so that the cluster knows that the assignments never started. */
+  private leaveOldCluster(): void {
+    const finish = () => this.finish(clusterTooOld('failedPrecondition'));
+    if (this.runner.isEmpty) void this.stream.goodbye().then(finish);
+    else finish();
   }
 
   private sessionClosed(cause: unknown, address: string): void {
@@ -452,6 +469,11 @@ export class Session {
 function afterRealTime(delayMs: number, callback: () => void): CancelTimer {
   const timer = realTimers.setTimeout(callback, delayMs);
   return () => realTimers.clearTimeout(timer);
+}
+
+/** Whether the assignments come from a cluster that would ignore a handler's snoozes, retries or durable calls. */
+function isFromOldCluster([first]: readonly WireAssignment[]): boolean {
+  return first !== undefined && first.journalVersion < MIN_JOURNAL_VERSION;
 }
 
 /** Whether the error is permanent, so that trying another coordinator would not help. */

@@ -52,9 +52,9 @@ export class AttemptRuns {
       hasSecretPayload: assignment.spec?.handler?.secretPayload === true,
       hasStore: attempt.hasStore,
       journal: assignment.journal,
-      journalScope: journal === undefined ? '' : assignment.journalScope,
+      journalScope: assignment.journalScope,
       journalVersion,
-      patches: journalVersion >= 3 ? assignment.patches : {},
+      patches: assignment.patches,
       pendingPatches: assignment.pendingPatches,
       mayHaveUnrecordedStep: assignment.mayHaveUnrecordedStep === true,
       publishedPosition: Number(assignment.publishedPosition),
@@ -74,10 +74,9 @@ export class AttemptRuns {
       isGivenUp: () => isGivenUp(attempt.state),
       confirmOwnership: () => workerContext.runInAsyncScope(() => this.modules.confirmOwnership(attempt)),
       isCancelled: () => attempt.state.stop?.cause === 'cancelled',
-      leavesCleanUpToNextAttempt: () =>
-        journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.state.stop?.isForced,
+      leavesCleanUpToNextAttempt: () => cleanUpTimeoutMs > 0 && !cleansUp && !attempt.state.stop?.isForced,
       endsLastRetry: (end) =>
-        (attempt.failures ?? 0) > 0 &&
+        attempt.failures > 0 &&
         end.outcome === 'ATTEMPT_STATE_FAILED' &&
         attempt.deferral === undefined &&
         !attempt.retries.isRetriedAfter(end),

@@ -66,7 +66,6 @@ export class Bench {
       pendingPatches: [],
       publishedPosition: '0',
       triesLeft: 1,
-      acceptsRetryAdvice: true,
     };
     this.runner.assign({ ...REF, ...defaults, notRetriedErrors: [], ...fields } as unknown as WireAssignment);
   }

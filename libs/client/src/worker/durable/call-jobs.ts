@@ -1,6 +1,6 @@
-import type { WireJournalAnswer } from '@synod/wire';
+import { JOBS_TOO_LARGE, type WireJournalAnswer } from '@synod/wire';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
-import { areJobsTooLarge, detachSurplus, movableBytes } from '../../stored-values/surplus-payloads.js';
+import { detachSurplus, movableBytes } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { fingerprintsOf, inStoredOrder, matchJobs, type CallMatch } from './call-matching.js';
 import type { StoredEntry } from './entry-names.js';
@@ -34,7 +34,7 @@ export async function callJobs(run: RunState, waits: WaitRunner, call: Call): Pr
 export function checkCall(run: RunState, { method, name, stored, jobs }: Call): CheckedCall {
   run.checked(() => checkCalledJobs(name, jobs, stored?.entry));
   const isList = method === 'callAll';
-  const { submitMiddleware, journalVersion, hasStore } = run.host;
+  const { submitMiddleware, hasStore } = run.host;
   const listed = fingerprintsOf(jobs, stored?.entry.children ?? []);
   const match = matchJobs(listed, stored?.entry.children ?? []);
   if (match.newJobIndex !== undefined) {
@@ -48,7 +48,7 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
     );
   }
   const specs = inStoredOrder(jobs, match);
-  const fingerprints = journalVersion >= 2 ? inStoredOrder(listed, match) : [];
+  const fingerprints = inStoredOrder(listed, match);
 
   /** The write that the cluster has accepted. */
   let accepted: EntryWrite | undefined;
@@ -59,8 +59,8 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
 
   async function write({ call, payloads }: PreparedCall): Promise<WireJournalAnswer | undefined> {
     const sent = call.specs ?? [];
-    const hasSurplus = ({ outcome, reason, message }: WireJournalAnswer): boolean =>
-      outcome === 'JOURNAL_OUTCOME_REFUSED' && hasStore && areJobsTooLarge(reason, message) && movableBytes(sent) > 0;
+    const hasSurplus = ({ outcome, reason }: WireJournalAnswer): boolean =>
+      outcome === 'JOURNAL_OUTCOME_REFUSED' && hasStore && reason === JOBS_TOO_LARGE && movableBytes(sent) > 0;
     if (payloads.length > 0) await upload(payloads);
     const written = { ...call, fingerprints };
     const entryWrite = method === 'start' ? { name, start: written } : { name, call: written };

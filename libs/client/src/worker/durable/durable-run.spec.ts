@@ -224,17 +224,6 @@ it('a call for which the cluster has no room snoozes the job', async () => {
   expect(bench.end?.snoozeMs).toBe(5_000);
 });
 
-it('a cluster without journals fails the job before the step runs', async () => {
-  const run = jest.fn();
-  const bench = new Bench(({ step }) => step('first', run), { journalScope: '' });
-  await turns();
-  expect(run).not.toHaveBeenCalled();
-  expect(bench.end).toMatchObject({
-    errorType: 'DurableStepError',
-    message: expect.stringContaining('level 13') as string,
-  });
-});
-
 it('a name that the journal has with another kind fails the job for good', async () => {
   const journal = [newEntry({ name: 'pause', kind: 'JOURNAL_ENTRY_KIND_SLEEP', attempt: 1 })];
   const bench = new Bench(({ step }) => step('pause', () => 1), { journal });
@@ -360,29 +349,6 @@ it('an undo starts only when the step that has lost to a wait is stored', async 
   expect(unpack).not.toHaveBeenCalled();
   await bench.answer('pack');
   expect(unpack).toHaveBeenCalled();
-});
-
-it('a drained attempt repeats its open receive before it sends the result of its step', async () => {
-  const slow = gate();
-  const bench = new Bench(({ step, receive }) => Promise.race([step('pack', () => slow.opened), receive('stop')]));
-  await bench.answer('stop');
-  bench.runner.evict(REF);
-  await turns();
-  slow.open();
-  await turns();
-  expect(bench.names).toEqual(['stop', 'stop', 'pack']);
-  expect(bench.writes.at(-1)?.openWait).toBeUndefined();
-});
-
-it.each<[string, (context: Context) => unknown]>([
-  ['receive', ({ receive }) => receive('next')],
-  ['restart', ({ restart }) => restart()],
-  ['a step with options', ({ step }) => step('charge', decline, { retry: {} })],
-])('%s fails the job on a cluster below feature level 14', async (_what, handler) => {
-  const bench = new Bench(handler, { journalVersion: 0 });
-  await turns();
-  expect(bench.end?.message).toContain('feature level 14');
-  expect(bench.writes).toEqual([]);
 });
 
 describe('a step with retry', () => {

@@ -14,7 +14,7 @@ import { OpenCalls } from './open-calls.js';
 import { OpenTries } from './open-tries.js';
 import { Patches } from './patches.js';
 import type { CancelledCall, Selected, SelectOptions, StartedCall } from './race-methods.js';
-import { Halt, levelError, RunState } from './run-state.js';
+import { Halt, RunState } from './run-state.js';
 import { Selects } from './selects.js';
 import { StartGate } from './start-gate.js';
 import { hasStartedJob, StartedCalls } from './started-calls.js';
@@ -25,8 +25,6 @@ import { encodeRestartPayload } from './step-values.js';
 import { UnusedMessages } from './unused-messages.js';
 import { WaitRunner } from './wait-runner.js';
 import { checkedDurationMs, messageOf, receiveOf, signalOutcome, signalWaitOf } from './waits.js';
-
-const VERSION_3_METHODS: ReadonlySet<string> = new Set(['start', 'select', 'cancelCall', 'patched']);
 
 /** Does the work of a durable call, given the call's entry if the journal has one. */
 type Work<Value> = (stored: StoredEntry | undefined) => Promise<Value>;
@@ -86,7 +84,6 @@ export class DurableRun implements DurableProgress {
       if (extra.length > 0)
         state.fail(`the step "${name}" passes no arguments on: write step(name, () => work(value))`);
       const policy = state.checked(() => stepPolicyOf(name, options));
-      if (policy !== undefined) state.requireVersion(2, 'a step with retry or timeoutMs');
       return this.steps.perform(name, stored, work, policy);
     });
   }
@@ -113,7 +110,6 @@ export class DurableRun implements DurableProgress {
   receive(given: string, options: ReceiveOptions | undefined): Promise<Message[]> {
     const name = this.entryName('receive', given);
     return this.perform('receive', name, async (stored) => {
-      this.state.requireVersion(2, 'receive');
       const receive = this.state.checked(() => receiveOf(name, options));
       const { outcomeCount } = this.unusedMessages;
       const entry = await this.waits.perform({ name, stored, start: () => this.state.send({ name, receive }) });
@@ -166,11 +162,7 @@ export class DurableRun implements DurableProgress {
   }
 
   publish(value: unknown): void {
-    if (this.host.journalVersion >= 3) return this.state.publisher.publish(value);
-    const error = levelError(3, 'publish');
-    this.state.exitWith({ kind: 'failed', error });
-    // This method has no promise that could stay unsettled, so only an exception stops the handler.
-    throw error;
+    this.state.publisher.publish(value);
   }
 
   /** Takes effect before it returns, so it needs no `await`. */
@@ -179,7 +171,6 @@ export class DurableRun implements DurableProgress {
     try {
       this.checkCall('restart', 'restart');
       this.unusedMessages.handlerWentOn();
-      state.requireVersion(2, 'restart');
       if (host.cleansUp) throw this.cancellation.hitRestart();
       const payload = given === undefined ? host.payload : state.checked(() => encodeRestartPayload(given, host));
       state.failIfUnawaited();
@@ -288,8 +279,6 @@ export class DurableRun implements DurableProgress {
     if (host.isAtMostOnce) {
       state.fail(`${method} needs a job that may run again, which the mode atMostOnce forbids: choose another mode`);
     }
-    if (VERSION_3_METHODS.has(method)) state.requireVersion(3, method);
-    if (host.journalScope === '') state.fail(`${method} needs feature level 13: upgrade all coordinators`);
   }
 
   /** Warns once if the handler has not asked for all entries that earlier attempts have recorded. */

@@ -23,12 +23,9 @@ export type Exit =
  */
 export interface DurableHost extends StepOwner {
   readonly journal: readonly WireJournalEntry[];
-  /** Empty if the cluster keeps no journals. */
+  /** The text from which the keys of the steps are derived. */
   readonly journalScope: string;
-  /**
-   * 2 if the cluster knows step retries, messages, restarts and cleaning up. 3 adds selects, `publish` and `patched`.
-   * 4 adds waits that begin beside steps.
-   */
+  /** From 4, the journal knows waits that begin beside steps. */
   readonly journalVersion: number;
   /** The stored answers of `patched`. */
   readonly patches: Readonly<Record<string, boolean>>;

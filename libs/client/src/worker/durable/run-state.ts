@@ -16,9 +16,6 @@ import { storedError } from './step-errors.js';
 /** How long a job snoozes if the cluster has no room for the jobs that it calls. */
 const NO_ROOM_SNOOZE_MS = 5_000;
 
-/** The feature level that each version of the journal needs. */
-const FEATURE_LEVELS = { 2: 14, 3: 18 } as const;
-
 /** Unwinds a durable call whose caller must not go on. It never reaches the handler. */
 export class Halt extends Error {}
 
@@ -180,11 +177,6 @@ export class RunState {
     }
   }
 
-  /** Fails the job unless the cluster knows this version of the journal. */
-  requireVersion(version: keyof typeof FEATURE_LEVELS, what: string): void {
-    if (this.host.journalVersion < version) this.halt({ kind: 'failed', error: levelError(version, what) });
-  }
-
   /**
    * Sends a write. Resolves with its answer, or with undefined if the attempt was given up first. A refusal ends the run,
    * unless `canCorrect` says that the caller will send a corrected write.
@@ -268,11 +260,6 @@ export class RunState {
     this.exitWith(exit);
     throw new Halt();
   }
-}
-
-/** The error for something that needs a later version of the journal than the cluster has. */
-export function levelError(version: keyof typeof FEATURE_LEVELS, what: string): DurableStepError {
-  return new DurableStepError(`${what} needs feature level ${FEATURE_LEVELS[version]}: upgrade all coordinators`);
 }
 
 /** Whether a write is a step's outcome, a start or a wait. */

@@ -254,33 +254,3 @@ it('a recorded winner that the select no longer lists fails the job', async () =
   }, journal);
   expect(bench.end?.message).toContain('the call "a", which it no longer lists');
 });
-
-it('a middleware sees the failure for a forgotten call, and its own select lets it finish', async () => {
-  const seen: string[] = [];
-  const see = (error: Error): never => {
-    seen.push(error.name);
-    throw error;
-  };
-  const outer: DurableMiddleware = (_context, next) => next().catch(see);
-  const selecting: DurableMiddleware = ({ select }) => select?.('first', { timeoutMs: 5 });
-  const forgetful = new Bench(({ start }) => start('a', JOB), { journal: [startOf('a')] }, [outer]);
-  await turns();
-  const suspended = new Bench(() => 1, {}, [outer, selecting]);
-  await suspended.answer('first');
-  expect(seen).toEqual(['DurableStepError', 'Snoozed']);
-  expect(forgetful.end?.errorType).toBe('DurableStepError');
-  expect(suspended.end?.suspendedOn).toBe('first');
-});
-
-it.each<[string, (context: Context) => unknown]>([
-  ['start', ({ start }) => start('a', JOB)],
-  ['select', ({ select }) => select('first', { timeoutMs: 5 })],
-  ['cancelCall', ({ cancelCall }) => cancelCall('cancel', { name: 'a', jobId: '' })],
-  ['publish', ({ publish }) => publish(1)],
-  ['patched', ({ patched }) => patched('v2')],
-])('%s fails the job on a cluster below feature level 18', async (method, handler) => {
-  const bench = await replay(handler, [], { journalVersion: 2 });
-  expect(bench.end).toMatchObject({ errorType: 'DurableStepError', retryAdvice: { isFinal: true } });
-  expect(bench.end?.message).toContain(`${method} needs feature level 18`);
-  expect(bench.writes).toEqual([]);
-});

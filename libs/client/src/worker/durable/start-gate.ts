@@ -41,7 +41,7 @@ export class StartGate {
   /** Call this when the handler is thrown the failure of a stored entry. */
   failureThrown({ name, caught }: Pick<WireJournalEntry, 'name' | 'caught'>): void {
     this.hasThrownFailure = true;
-    if (!caught && this.run.host.journalVersion >= 2) this.unmarkedFailures.push(name);
+    if (!caught) this.unmarkedFailures.push(name);
   }
 
   /** Whether something new may start now. If not, await {@link prepare} and ask again. */

@@ -32,13 +32,10 @@ export interface HandlerContext
   readonly attempt: number;
   /**
    * How many earlier attempts have failed or timed out. A manual retry resets it, and so does a new durable step or
-   * wait. Undefined if the coordinator is older than version 0.3.
+   * wait.
    */
   readonly failures?: number | undefined;
-  /**
-   * Whether a failure of this attempt fails the job, which has no retry left. Undefined if the coordinator is older
-   * than version 0.3.
-   */
+  /** Whether a failure of this attempt fails the job, which has no retry left. */
   readonly isLastTry?: boolean | undefined;
   /**
    * A 64-bit number in decimal that increases with each assignment. Pass it to the systems that the handler writes to,
@@ -72,7 +69,7 @@ export interface HandlerContext
   readonly paramTexts: Readonly<Record<string, string>>;
   /** The day that a scheduled job runs for, such as `2026-12-20`. Undefined for other jobs. */
   readonly date: string | undefined;
-  /** The schedule that the run belongs to. Undefined for other jobs, or if the coordinator is older than version 0.3. */
+  /** The schedule that the run belongs to. Undefined for other jobs. */
   readonly scheduleId?: string | undefined;
   /** The scheduled time that the run is for, in Unix milliseconds. Set together with `scheduleId`. */
   readonly nominalMs?: number | undefined;
@@ -119,7 +116,7 @@ export interface AbortReason extends Error {
   readonly code: 'cancelled' | 'timedOut' | 'stopped' | 'leaseLapsed' | 'outdated' | 'ended';
 }
 
-/** The fields of {@link HandlerContext} that count tries. With coordinators of 0.3 or later, workers always set them. */
+/** The fields of {@link HandlerContext} that count tries. Workers always set them. */
 export interface TryCounts {
   readonly failures: number;
   readonly isLastTry: boolean;

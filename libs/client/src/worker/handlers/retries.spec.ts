@@ -78,12 +78,3 @@ it('context.willRetry tells a failure that is retried from a final one', async (
     [false, false, false],
   ]);
 });
-
-it.each([BUSY, new Declined('no')])('below feature level 13, the message of %s asks for an upgrade', (error) => {
-  const retries = new AttemptRetries({ triesLeft: 0, acceptsRetryAdvice: false } as WireAssignment);
-  if (error === BUSY) retries.ask(500, error);
-  const end: WireAttemptEndInput = { message: error.message };
-  retries.advise(end, error);
-  expect(end.retryAdvice).toBeUndefined();
-  expect(end.message).toContain('feature level 13');
-});

@@ -6,7 +6,6 @@ import { describeThrown } from './thrown.js';
 /** The policy under which a job without one of its own is retried on request: three retries. */
 const DEFAULT_POLICY = { maxAttempts: 4 };
 
-const NEEDS_UPGRADE = 'that needs feature level 13: upgrade all coordinators';
 const NO_TRY_LEFT = 'the job has no try left';
 
 /** Thrown by `context.retry` to leave the handler. Its `cause` is the error that the handler has passed. */
@@ -59,7 +58,7 @@ export class AttemptRetries {
   /** Whether the job runs again if its handler throws `error`. */
   willRetry(error: unknown): boolean {
     if (this.request !== undefined) return true;
-    if (this.assignment.acceptsRetryAdvice && isUnrecoverable(error)) return false;
+    if (isUnrecoverable(error)) return false;
     return this.policyRetries(describeThrown(error).name ?? '');
   }
 
@@ -76,14 +75,12 @@ export class AttemptRetries {
 
   /** Adds to the outcome of a failed attempt what the cluster should do next, or why it won't do as the handler said. */
   advise(end: WireAttemptEndInput, error: unknown): void {
-    const { acceptsRetryAdvice, hasRetryPolicy, triesLeft } = this.assignment;
+    const { hasRetryPolicy } = this.assignment;
     if (this.request !== undefined) {
       const defaultPolicy = hasRetryPolicy ? null : DEFAULT_POLICY;
       end.retryAdvice = { isRequested: true, delayMs: this.request.delayMs, defaultPolicy };
-    } else if (isUnrecoverable(error) && acceptsRetryAdvice) {
+    } else if (isUnrecoverable(error)) {
       end.retryAdvice = { isFinal: true };
-    } else if (isUnrecoverable(error) && triesLeft !== 1) {
-      addNote(end, `the error should end the job, but ${NEEDS_UPGRADE}`);
     } else if (this.lastRefusal !== undefined && this.lastRefusal !== NO_TRY_LEFT) {
       addNote(end, `the handler asked for a retry, but ${this.lastRefusal}`);
     }
@@ -91,9 +88,8 @@ export class AttemptRetries {
 
   /** Returns why the handler can't ask for a retry, or undefined if it can. */
   private refusal(): string | undefined {
-    const { spec, acceptsRetryAdvice, hasRetryPolicy, triesLeft, failedAttempts } = this.assignment;
+    const { spec, hasRetryPolicy, triesLeft, failedAttempts } = this.assignment;
     if (spec?.mode === 'EXECUTION_MODE_AT_MOST_ONCE') return 'mode atMostOnce forbids running the job again';
-    if (!acceptsRetryAdvice) return NEEDS_UPGRADE;
     const tries = hasRetryPolicy ? triesLeft : DEFAULT_POLICY.maxAttempts - failedAttempts;
     return tries > 1 ? undefined : NO_TRY_LEFT;
   }

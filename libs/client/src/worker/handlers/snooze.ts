@@ -35,14 +35,9 @@ export function checkedSnoozeMs(delayMs: number): number {
   return Math.max(0, Math.ceil(delayMs));
 }
 
-/** Builds the outcome of an attempt that snoozed. Only a cluster that ignores `snoozeMs` records the failure. */
+/** Builds the outcome of an attempt that snoozed. */
 export function endOfSnooze(snoozeMs: number): WireAttemptEndInput {
-  return {
-    outcome: 'ATTEMPT_STATE_FAILED',
-    errorType: 'SnoozeRefused',
-    message: 'it asked to snooze, which needs feature level 11: upgrade all coordinators',
-    snoozeMs,
-  };
+  return { outcome: 'ATTEMPT_STATE_FAILED', snoozeMs };
 }
 
 /** Builds the outcome of an attempt that waits for an entry of its journal. */

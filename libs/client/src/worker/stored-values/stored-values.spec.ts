@@ -87,8 +87,8 @@ class Bench {
       },
     });
     const spec = { handler: { handler: 'work', ...task }, startToCloseTimeoutMs: TIMEOUT_MS };
-    const journal = { journal: [], journalScope: 'scope', journalVersion: 2 };
-    const tries = { triesLeft: 3, acceptsRetryAdvice: true, notRetriedErrors: [] };
+    const journal = { journal: [], journalScope: 'scope', journalVersion: 4, patches: {}, pendingPatches: [] };
+    const tries = { triesLeft: 3, notRetriedErrors: [] };
     this.runner.assign({ ...REF, spec, ...journal, ...tries, values: true, ...fields } as unknown as WireAssignment);
     await turns();
   }

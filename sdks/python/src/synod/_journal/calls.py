@@ -41,7 +41,7 @@ async def call(name: str, given: Any, is_list: bool, journal: Journal, runtime: 
         raise journal.fail(f"{name!r} has {len(jobs)} jobs, more than {limits.MAX_CALLED_JOBS}: do more in each job")
     prints = [fingerprints.of_spec(spec) for spec in _checked_specs(name, jobs, is_list, journal)]
     order = _stored_order(entry, prints, journal)
-    sent_prints = [prints[index] for index in order] if journal.store.version >= 2 else []
+    sent_prints = [prints[index] for index in order]
     write = CallWrite(name, [jobs[index] for index in order], is_list, sent_prints)
     latest = entry
 
@@ -63,7 +63,6 @@ async def call(name: str, given: Any, is_list: bool, journal: Journal, runtime: 
 
 async def start(name: str, job: Any, journal: Journal, runtime: Runtime) -> StartedCall[Any] | Thrown:
     name, stored = journal.claim(name, "start")
-    journal.require_version_3("start()")
     prints = [fingerprints.of_spec(spec) for spec in _checked_specs(name, [job], False, journal)]
     _stored_order(stored, prints, journal)
     entry: Entry | None

@@ -292,8 +292,7 @@ class Store(Protocol):
     is_secret: bool
     """Whether the job's payload is secret, so that no message may quote a value."""
     version: int
-    """From 2, the store knows retries of steps, messages, restarts and cleaning up. From 3, it knows started calls,
-    selects, published values and patches. From 4, it knows waits that begin beside steps."""
+    """From 4, the store knows waits that begin beside steps."""
     patches: Mapping[str, bool]
     """The answers that `patched` has given in earlier attempts."""
     pending_patches: Collection[str]

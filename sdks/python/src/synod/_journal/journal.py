@@ -183,14 +183,6 @@ class Journal:
             outer.has_nested_call = True
             raise self.fail(f"{subject} is nested inside the step {outer.name!r}: call it from the handler itself")
 
-    def require_version_2(self, subject: str) -> None:
-        if self.store.version < 2:
-            raise self.fail(f"{subject} needs feature level 14: upgrade all coordinators")
-
-    def require_version_3(self, subject: str) -> None:
-        if self.store.version < 3:
-            raise self.fail(f"{subject} needs feature level 18: upgrade all coordinators")
-
     def claim(self, name: str, kind: Kind) -> tuple[str, Entry | None]:
         """Checks a durable call. Returns the name of its entry, and the entry if an earlier attempt has recorded it."""
         with self._lock:
@@ -308,7 +300,7 @@ class Journal:
 
     def hand_over_failure(self, entry: Entry) -> None:
         """Notes that the handler has learned of a failed entry. Starting anything new then marks it as caught."""
-        if self.store.version >= 2 and not entry.is_caught:
+        if not entry.is_caught:
             with self._lock:
                 self._thrown_failures.append(entry.name)
 

@@ -8,7 +8,6 @@ from synod._journal.runtimes import Runtime
 
 async def patched(name: str, journal: Journal, runtime: Runtime) -> bool:
     journal.check_call(f"patched({name!r})")
-    journal.require_version_3("patched()")
     if problem := limits.name_problem(name, "patch"):
         raise journal.fail(problem)
     if name in journal.store.patches:

@@ -15,7 +15,6 @@ _CODEC: JsonCodec[object] = JsonCodec(Any)
 
 
 def publish(value: object, journal: Journal) -> None:
-    journal.require_version_3("publish()")
     if journal.store.is_in_fork:
         raise journal.fail("a forked process can't publish: pass the value to the handler's own process")
 

@@ -13,7 +13,6 @@ _CANCELLED_RESTART = Entry("(restart)", "step", "failed")
 
 def restart(args: tuple[Any, ...], kwargs: Mapping[str, Any], journal: Journal) -> NoReturn:
     journal.check_call("restart()")
-    journal.require_version_2("restart()")
     if journal.clean_up.is_due:
         journal.record_cancellation(_CANCELLED_RESTART.name, "step")
         raise journal.throw(_CANCELLED_RESTART, journal.clean_up.begin()).error

@@ -36,7 +36,6 @@ async def select(
     runtime: Runtime,
 ) -> Selected[Any] | Thrown:
     name, stored = journal.claim(name, "select")
-    journal.require_version_3("select()")
     if timeout is not None and (problem := limits.duration_problem(timeout, f"the timeout of {name!r}")):
         raise journal.fail(problem)
     calls = _listed(name, "calls", given_calls, journal)
@@ -58,7 +57,6 @@ async def cancel_call(
     name: str, call: StartedCall[Any], journal: Journal, runtime: Runtime
 ) -> CancelledCall[Any] | Thrown:
     name, stored = journal.claim(name, "cancelCall")
-    journal.require_version_3("cancel_call()")
     _mark_named(name, [call], journal)
     write = CancelCallWrite(name, call.name)
     entry = await wait(name, "cancelCall", stored, partial(send, write, journal, runtime), journal, runtime)

@@ -73,7 +73,6 @@ async def _step(
     except (TypeError, ValueError) as error:
         raise journal.fail(f"the step {name!r} can't run, because {error}") from None
     if policy is not None:
-        journal.require_version_2(f"the option retry or timeout of step {name!r}")
         running.max_tries = None if retry is None else policy.max_attempts
     if outcome := await journal.outcome_of(name, "step", entry, runtime):
         return await _replay_step(outcome, function, journal, runtime)

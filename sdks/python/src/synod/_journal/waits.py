@@ -59,7 +59,6 @@ async def receive(
     name: str, topics: object, max_count: int, timeout: timedelta | None, journal: Journal, runtime: Runtime
 ) -> list[Message] | Thrown:
     name, entry = journal.claim(name, "receive")
-    journal.require_version_2("receive()")
     if timeout is not None and (problem := limits.duration_problem(timeout, f"the timeout of {name!r}")):
         raise journal.fail(problem)
     if type(max_count) is not int or not 1 <= max_count <= limits.MAX_MAILBOX_MESSAGES:

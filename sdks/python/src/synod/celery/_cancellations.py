@@ -21,7 +21,7 @@ from synod.celery._worker_state import WorkerState
 from synod.worker.core.termination import signal_in
 
 if TYPE_CHECKING:
-    from synod.models import EventOptions, Job
+    from synod.models import Job
 
 _logger = logging.getLogger("synod.celery")
 
@@ -43,23 +43,19 @@ class Cancellations:
         """Never returns."""
         while True:
             try:
-                # Without jobs in the events, each cancellation in any queue costs each worker a request.
-                # A coordinator before version 0.6 refuses the option.
-                with suppress(synod.InvalidArgumentError):
-                    self._follow_events({"with_jobs": True})
-                self._follow_events({})
+                self._follow_events()
             except synod.OutOfRangeError:
                 self._save_cursor("")
             except synod.SynodError as error:
                 _logger.warning("Can't watch for cancelled tasks, which needs a submitter's rights: %s", error)
                 time.sleep(_RETRY_SECONDS)
 
-    def _follow_events(self, options: EventOptions) -> None:
+    def _follow_events(self) -> None:
         client = synod.default_client()
         with self._state.locked() as values:
             cursor = values.get("cursor", "")
-        options = {**options, "types": ["cancelRequested"], "cursor": cursor}
-        with client.events(**options) as events:
+        # Without jobs in the events, each cancellation in any queue would cost each worker a request.
+        with client.events(types=["cancelRequested"], cursor=cursor, with_jobs=True) as events:
             if not cursor:
                 for job in client.list(labels=TASK_LABELS, states=["assigned", "running", "cancelled"]):
                     self._submit_report(job)

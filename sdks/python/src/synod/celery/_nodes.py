@@ -25,7 +25,7 @@ def online_nodes() -> dict[str, Worker]:
 
 
 def node_name(worker: Worker) -> str:
-    """A worker before version 0.7 has no such label, and always has Celery's default name."""
+    """A worker without the label has Celery's default name."""
     return worker.labels.get(NODE_NAME_LABEL, f"celery@{worker.host}")
 
 

@@ -110,7 +110,7 @@ def _events_of_attempt(job: Job, attempt: Attempt | None, event: JobEvent) -> li
 
 
 def _unrecorded_events(attempt: Attempt | None, event: JobEvent) -> list[Event]:
-    """The attempt was a plain success, was cut off, or ran on a worker before version 0.8."""
+    """The attempt has stored no events, as after a plain success, or if it was cut off."""
     if attempt is None or attempt.started_at is None:
         return []
     events: list[Event] = [{"type": "task-started"}]

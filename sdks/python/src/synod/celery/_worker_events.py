@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import time
 from typing import TYPE_CHECKING
 
@@ -12,8 +11,6 @@ from synod.celery._nodes import node_name, online_nodes
 
 if TYPE_CHECKING:
     from synod.models import Worker
-
-_logger = logging.getLogger("synod.celery")
 
 HEARTBEAT_SECONDS = 2.0
 
@@ -31,10 +28,8 @@ class WorkerEvents:
         known = self._online or {}
         events = [_event("worker-offline", name, known[name]) for name in known.keys() - online.keys()]
         for name, worker in online.items():
-            if name not in known:
-                _warn_if_old(name, worker)
-                if self._online is not None:
-                    events.append(_event("worker-online", name, worker))
+            if self._online is not None and name not in known:
+                events.append(_event("worker-online", name, worker))
             events.append(_event("worker-heartbeat", name, worker))
         self._online = online
         self._names_by_id = {worker.worker_id: name for name, worker in online.items()}
@@ -62,13 +57,3 @@ def _event(type: str, name: str, worker: Worker) -> Event:
         "sw_ident": "synod",
         "sw_ver": worker.version,
     }
-
-
-def _warn_if_old(name: str, worker: Worker) -> None:
-    if worker.version.startswith(("0.5.", "0.6.", "0.7.")):
-        _logger.warning(
-            "%s runs Synod %s, so a task that it ignores, replaces or retries as a new job is reported as succeeded: "
-            "upgrade the worker",
-            name,
-            worker.version,
-        )

@@ -75,8 +75,7 @@ class Failover:
     @property
     def try_seconds(self) -> float:
         """The time limit of the next try."""
-        is_only_try = self._write is not None and self._write.has_only_one_chance
-        return max(_SHORTEST_TRY_SECONDS, min(math.inf if is_only_try else self._try_seconds, self._seconds_left()))
+        return max(_SHORTEST_TRY_SECONDS, min(self._try_seconds, self._seconds_left()))
 
     def succeeded(self) -> None:
         """Record a successful try. After a slow answer, later calls start with a longer try."""

@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import Any
 
 from synod import errors
+from synod._old_cluster import UPGRADE_ADVICE
 from synod.client._foreign_response import error_of_foreign_response
 from synod.client._http import Response
 from synod.client._schema import FIELDS
@@ -34,8 +35,6 @@ _ERROR_TYPES_BY_REASON: dict[str, type[errors.SynodError]] = {
     "WRITE_ANSWER_UNKNOWN": errors.UnavailableError,
 }
 
-_TOO_OLD_FOR_VALUES = "this cluster is too old to store large values: upgrade all coordinators, and set --value-store"
-
 _PYTHON_NAMES = {field.json_name: name for fields in FIELDS.values() for name, field in fields.items()}
 _FIELD_NAME = re.compile(r"""(?<![\w"'])[a-z]+[A-Z]\w*""")
 """Matches a word in camel case, unless it is quoted like a user's value."""
@@ -59,9 +58,11 @@ def error_of_response(response: Response, content: bytes, url: str) -> errors.Sy
 
 def error_of_problem(problem: Mapping[str, Any]) -> errors.SynodError:
     """Convert a coordinator's RFC 9457 problem. Invalid fields get their Python names."""
+    if problem["code"] == "PATH_UNKNOWN":
+        # A `NotFoundError` would be taken for an unknown job, schedule or key.
+        message = f"{UPGRADE_ADVICE}, or check the client's URL ({problem['detail']})"
+        return errors.ConflictError(message, reason="FEATURE_LEVEL_TOO_LOW")
     violations = [_violation_of(item) for item in problem.get("violations", ())]
-    if any(it.field.endswith(".payload_ref") and it.description.startswith("is not known") for it in violations):
-        return errors.InvalidArgumentError(_TOO_OLD_FOR_VALUES, reason="FEATURE_LEVEL_TOO_LOW", violations=violations)
     retry_after_ms = problem.get("retryAfterMs")
     error_type = _ERROR_TYPES_BY_REASON.get(problem["code"]) or _ERROR_TYPES.get(problem["status"], errors.SynodError)
     return error_type(
@@ -76,13 +77,6 @@ def _violation_of(item: Mapping[str, str]) -> errors.FieldViolation:
     violation = errors.FieldViolation(_with_python_names(item["field"]), _with_python_names(item["description"]))
     violation.reason = item.get("reason", "")
     return violation
-
-
-def explain_failed_upload(error: errors.SynodError) -> errors.SynodError:
-    """A coordinator that is too old for values gives no advice of its own."""
-    if isinstance(error, errors.NotFoundError) or error.reason == "FEATURE_LEVEL_TOO_LOW":
-        return errors.ConflictError(_TOO_OLD_FOR_VALUES, reason="FEATURE_LEVEL_TOO_LOW")
-    return error
 
 
 def error_of_tls(failure: BaseException, url: str) -> errors.SynodError | None:

@@ -1,12 +1,10 @@
 """What the calls for a queue's limit keys have in common."""
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from typing import Any
 
 from synod.client._decode import decode
 from synod.client._encode import encode
-from synod.errors import ConflictError, InvalidArgumentError, NotFoundError
+from synod.errors import InvalidArgumentError
 from synod.models import QueueKey
 
 
@@ -21,15 +19,3 @@ def checked_limit_key(limit_key: str | None) -> str:
 def decode_key(key: dict[str, Any], partial: bool) -> QueueKey:
     """`partial` is the field of the response that contains the key."""
     return decode(QueueKey, {**key, "partial": partial})
-
-
-@contextmanager
-def explain_missing_key_route() -> Iterator[None]:
-    """Replace the "not found" of a coordinator before version 0.8, which could be taken for an unknown key."""
-    try:
-        yield
-    except NotFoundError as error:
-        if error.reason != "PATH_UNKNOWN":
-            raise
-        message = "this cluster is too old to list, limit or pause single keys: upgrade all coordinators to 0.8"
-        raise ConflictError(message, reason="FEATURE_LEVEL_TOO_LOW") from None

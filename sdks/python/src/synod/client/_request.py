@@ -67,7 +67,7 @@ class Request:
     idempotency_key: str | None = None
     """The key in the headers or the body, to report if the outcome is unknown."""
     is_repeatable: bool = True
-    """Whether a write may be sent again after a try with an unknown outcome, even if the cluster gives no stamps."""
+    """Whether the caller can repeat the write without harm. If not, an unknown outcome is always `OUTCOME_UNKNOWN`."""
     is_exempt: bool = False
     """Whether the request is one of the writes that have no identity, which docs/reference/writes.md lists."""
     spent_reason: str | None = None

@@ -5,7 +5,7 @@ import math
 from synod._clock import monotonic_seconds
 
 NO_STAMP = "0"
-"""What a cluster below feature level 18 has instead of a stamp. Its writes have no identity."""
+"""What a cluster sends while its feature level is too low for writes with an identity."""
 
 _FRESH_FOR_SECONDS = 5.0
 """How long new writes use one stamp. The older a write's stamp is, the sooner a busy cluster refuses its retries."""

@@ -5,7 +5,6 @@ is first sent as it is, and its payloads are moved only if it doesn't fit. All s
 """
 
 import base64
-import re
 from collections.abc import Sequence
 from typing import Any
 
@@ -27,9 +26,6 @@ TypeScript library has the same.
 
 _ALWAYS_INLINE_BYTES = 64
 """The reference to a payload of this size would be no smaller."""
-
-_SIZE_REFUSAL = re.compile(r"\btakes? (more than )?\d+ bytes(;| as stored| with what)")
-"""Matches a refusal of jobs for their size by a coordinator before version 0.6, which gives no reason code."""
 
 
 def pick_surplus(sizes: Sequence[int]) -> list[int]:
@@ -62,12 +58,7 @@ def detach_unsendable(specs: Specs) -> None:
 def is_size_refusal(error: SynodError) -> bool:
     if error.reason in ("MESSAGE_TOO_LARGE", "REQUEST_TOO_LARGE"):
         return True
-    return any(are_jobs_too_large(violation.reason, violation.description) for violation in error.violations)
-
-
-def are_jobs_too_large(reason: str, text: str) -> bool:
-    """Whether a violation, or the answer to a journal write, refuses jobs for their size."""
-    return reason == "JOBS_TOO_LARGE" if reason else _SIZE_REFUSAL.search(text) is not None
+    return any(violation.reason == "JOBS_TOO_LARGE" for violation in error.violations)
 
 
 def _movable_tasks(specs: Specs) -> list[dict[str, Any]]:

@@ -6,7 +6,7 @@ from synod.client._foreign_response import is_foreign
 from synod.client._http import ConnectError
 from synod.client._problems import error_of_tls
 from synod.client._request import Request
-from synod.client._stamps import NO_STAMP, Stamps
+from synod.client._stamps import Stamps
 from synod.errors import (
     ConflictError,
     InvalidArgumentError,
@@ -44,7 +44,7 @@ class Write:
     """Gives each try its identity, and knows whether the write's outcome is unknown."""
 
     def __init__(self, request: Request, stamps: Stamps) -> None:
-        self.stamp: str | None = None
+        self.stamp = ""
         """Set before the first try."""
         self.may_have_taken_effect = False
         self.may_be_resent = True
@@ -59,15 +59,8 @@ class Write:
         return self._try_number == 1
 
     @property
-    def has_only_one_chance(self) -> bool:
-        """Whether a try with an unknown outcome ends the call, because the cluster would not recognize a repeat."""
-        return self.stamp == NO_STAMP and not self._request.is_repeatable
-
-    @property
     def headers(self) -> dict[str, str]:
         """The identity of the next try."""
-        if self.stamp is None or self.stamp == NO_STAMP:
-            return {}
         return {"Synod-Write-Id": self._id, "Synod-Write-Stamp": self.stamp, "Synod-Write-Try": str(self._try_number)}
 
     def try_failed(self, failure: Exception) -> None:
@@ -76,11 +69,11 @@ class Write:
         if _has_unknown_outcome(failure):
             self._try_number += 1
             self.may_have_taken_effect = True
-            self.may_be_resent = reason != "WRITE_ANSWER_UNKNOWN" and not self.has_only_one_chance
+            self.may_be_resent = reason != "WRITE_ANSWER_UNKNOWN"
         elif reason == "WRITE_EXPIRED":
             self._stamps.forget()
             self.may_be_resent = self.takes_new_stamp
-        elif self.stamp != NO_STAMP and _is_definite(failure):
+        elif _is_definite(failure):
             self.may_have_taken_effect = False
 
     def unknown_outcome_error(self, error: SynodError) -> SynodError:

@@ -38,8 +38,8 @@ class AttemptEvent:
     labels: Mapping[str, str]
     outcome: Outcome
     duration: timedelta
-    is_last_try: bool | None
-    """For a failure, whether no retry follows. None with a coordinator of 0.2."""
+    is_last_try: bool
+    """For a failure, whether no retry follows."""
     error_type: str = ""
     """For a failure, the name of the exception, or `ProcessCrashed`."""
     message: str = ""

@@ -17,7 +17,6 @@ from synod.client._foreign_response import is_temporary_proxy_error
 from synod.client._job_id import ResultDecoder
 from synod.client._request import Request, path_of
 from synod.errors import (
-    InvalidArgumentError,
     JobFailedError,
     NotFoundError,
     ResourceExhaustedError,
@@ -40,8 +39,6 @@ _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
 
 _LONG_POLL_SECONDS = 2.0
 """How long a coordinator holds a request for an unfinished job. A longer poll would notice a hung coordinator later."""
-_POLL_PAUSE_SECONDS = 0.2
-"""The pause between requests to a coordinator of the first 0.2 release, which has no long polls."""
 _LAST_READ_SECONDS = 2.0
 """The deadline of the read that is made when a wait's timeout has passed."""
 _LONG_WAIT_SECONDS = 0.5
@@ -58,15 +55,10 @@ async def wait_for_job(calls: AsyncCalls, job_id: str, timeout_seconds: float) -
     started_at = monotonic_seconds()
     ends_at = started_at + timeout_seconds
     message = f"job {job_id} has not finished within {timeout_seconds:g} s, and is not cancelled"
-    can_long_poll = True
 
     while (seconds_left := ends_at - monotonic_seconds()) > 0:
         try:
-            job = await calls.send(_long_poll(read.path, seconds_left) if can_long_poll else read, seconds_left)
-        except InvalidArgumentError as error:
-            if not any(violation.field == "wait" for violation in error.violations):
-                raise
-            can_long_poll = False
+            job = await calls.send(_long_poll(read.path, seconds_left), seconds_left)
         except SynodError as error:
             if is_temporary_proxy_error(error):
                 # The timeout has passed, or the proxy has asked for no more requests until after it.
@@ -78,8 +70,6 @@ async def wait_for_job(calls: AsyncCalls, job_id: str, timeout_seconds: float) -
             if job.get("state") in _FINAL_STATES:
                 return decode(Job, job)
             await _report_wait(calls, job, monotonic_seconds() - started_at)
-            if not can_long_poll:
-                await sleep(min(_POLL_PAUSE_SECONDS, seconds_left))
 
     # The timeout may have passed before any long poll had its turn, although the job has finished.
     try:

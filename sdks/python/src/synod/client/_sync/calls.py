@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from synod._clock import monotonic_seconds
 from synod._identity import ENDED_TOKEN_REASONS, IdentitySession
+from synod._old_cluster import UPGRADE_ADVICE
 from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.client._sync.exchange import Exchange
 from synod.client._sync_io import Pool, run_blocking, run_in_parallel, sleep
@@ -19,7 +20,7 @@ from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
 from synod.client._http import ConnectError, Response, TransportError
 from synod.client._large_payloads import PayloadRefs
-from synod.client._problems import explain_failed_upload, json_of
+from synod.client._problems import json_of
 from synod.client._request import LARGE_BODY_BYTES, PATIENT_TRY_SECONDS, Request, value_upload
 from synod.client._settings import Settings
 from synod.client._stamps import NO_STAMP, Stamps
@@ -30,7 +31,6 @@ from synod.errors import (
     ClientClosedError,
     DataLossError,
     InvalidArgumentError,
-    NotFoundError,
     SynodError,
     UnavailableError,
 )
@@ -40,8 +40,6 @@ _PARALLEL_SMALL_UPLOADS = 16
 """Half of what a coordinator serves for one caller at a time."""
 
 _PARALLEL_BATCHES = 4
-
-_NO_STORE_REASONS = ("NO_VALUE_STORE", "FEATURE_LEVEL_TOO_LOW")
 
 _STAMP_REQUEST = Request("GET", "/v1/cluster/stamp")
 
@@ -103,8 +101,8 @@ class Calls:
         The request's large payloads are uploaded first, each with a deadline of its own. If the cluster refuses the
         request for its size, further payloads are uploaded, and the request is sent again.
 
-        From feature level 18, a write takes effect at most once, and never after this call has ended, unless its error
-        has `may_have_taken_effect`.
+        A write takes effect at most once, and never after this call has ended, unless its error has
+        `may_have_taken_effect`.
         """
         write = Write(request, self._stamps) if request.is_write else None
         try:
@@ -155,19 +153,13 @@ class Calls:
         return self.send(replace(request, min_try_seconds=max(request.min_try_seconds, patient_seconds)))
 
     def send_once(self, request: Request) -> dict[str, Any]:
-        """Send a write that would do harm if it took effect twice. A cheap read first finds a coordinator that serves.
-
-        An older cluster gets the write again only after a try that certainly had no effect.
-        """
+        """Send a write that would do harm if its caller repeated it. A cheap read first finds a serving coordinator."""
         self.send(Request("GET", "/v1/schedules", query={"pageSize": 1}))
         return self.send_patiently(replace(request, is_repeatable=False))
 
     def upload_value(self, data: bytes, sha256: str | None = None) -> ValueRef:
         """Put a value into the value store. `sha256` is its hash, if the caller knows that."""
-        try:
-            ref = decode(ValueRef, self.send(value_upload(data)))
-        except SynodError as error:
-            raise explain_failed_upload(error) from None
+        ref = decode(ValueRef, self.send(value_upload(data)))
         if ref["sha256"] != (sha256 or hashlib.sha256(data).hexdigest()):
             message = "the value was changed on its way to the cluster: check the proxies in between"
             raise DataLossError(message, reason="VALUE_DAMAGED")
@@ -188,7 +180,7 @@ class Calls:
             request = replace(request, query={**request.query, "pageToken": page["nextPageToken"]})
 
     def whole_list(self, request: Request, key: str) -> list[dict[str, Any]]:
-        """Return a list whose pages are optional. Older coordinators have no pages, so they are the second choice."""
+        """Return a list whose pages are optional. One response is faster, so pages are the second choice."""
         try:
             return list((self.send(request))[key])
         except SynodError as error:
@@ -219,11 +211,11 @@ class Calls:
         run_in_parallel(upload, left_over, _PARALLEL_SMALL_UPLOADS)
 
     def _upload_batch(self, payloads: list[bytes]) -> bool:
-        """Return False if the cluster takes no batches, or a proxy none of this size. Single uploads then decide."""
+        """Return False if the cluster has no store, or a proxy takes no batch of this size. Single uploads follow."""
         try:
             self.send(batch_upload(payloads))
         except SynodError as error:
-            if isinstance(error, NotFoundError) or is_size_refusal(error) or error.reason in _NO_STORE_REASONS:
+            if is_size_refusal(error) or error.reason == "NO_VALUE_STORE":
                 return False
             error.args = (f"the payloads of these jobs need the value store: {error}",)
             raise
@@ -235,7 +227,7 @@ class Calls:
             self.upload_value(payload, refs.hashes[payload])
         except SynodError as error:
             message = f"a payload of {len(payload)} bytes needs the value store: {error}"
-            if error.reason not in _NO_STORE_REASONS:
+            if error.reason != "NO_VALUE_STORE":
                 error.args = (message,)
                 raise
             # For such a cluster, the payload or its request is simply too large.
@@ -261,8 +253,12 @@ class Calls:
             raise
 
     def _fetch_stamp(self, failover: Failover, token: str) -> str:
+        """Every write starts here, so a cluster that could apply it twice never gets it."""
         answer = self._exchange(_STAMP_REQUEST, b"", failover, token)
-        stamp = NO_STAMP if answer.response.status == 404 else self._json_of(answer, token).get("stamp", NO_STAMP)
+        stamp: str = self._json_of(answer, token)["stamp"]
+        if stamp == NO_STAMP:
+            # The error is temporary, because a new cluster raises its feature level a moment after its start.
+            raise UnavailableError(UPGRADE_ADVICE, reason="FEATURE_LEVEL_TOO_LOW")
         self._stamps.keep(stamp)
         self.coordinators.has_answered = True
         return stamp

@@ -348,7 +348,7 @@ class Client:
                 raise InvalidArgumentError.for_field("payload", f"is given for job {job_id}, which has no handler")
             corrected = {**task, "payload": large, "payload_ref": changes.get("payload_ref")}
             body["payloadRef"] = checked_large_payload(corrected, "payload")
-        # On an older cluster, a resent request could empty the journal again, after the job has recorded new steps.
+        # A caller that repeats the request could empty the journal again, after the job has recorded new steps.
         send = self._calls.send_once if changes.get("fresh") else self._calls.send_patiently
         send(Request("PATCH", path_of("jobs", job_id), body))
 
@@ -399,7 +399,6 @@ class Client:
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
         """Cancel up to 10,000 jobs, as in `cancel_many(queue="mail")`. It selects them as `delete_many` does."""
-        # Older coordinators refuse the field `force`, even if it is false.
         request = bulk_action(
             "cancel",
             job_ids,
@@ -408,7 +407,7 @@ class Client:
             dryRun=dry_run,
             cursor=cursor,
             reason=reason,
-            force=force or None,
+            force=force,
         )
         return decode(models.BulkResult, self._calls.send_once(request))
 

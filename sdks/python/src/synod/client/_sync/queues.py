@@ -13,7 +13,7 @@ from synod.client._sync.calls import Calls
 from synod.client._bulk import OMITTED
 from synod.client._decode import decode
 from synod.client._encode import encode, to_milliseconds
-from synod.client._queue_keys import checked_limit_key, decode_key, explain_missing_key_route
+from synod.client._queue_keys import checked_limit_key, decode_key
 from synod.client._request import Request, path_of
 from synod.errors import InvalidArgumentError
 
@@ -70,8 +70,7 @@ class Queues:
         page_token = None
         while True:
             query = {"pageSize": _KEYS_PAGE_SIZE, "pageToken": page_token}
-            with explain_missing_key_route():
-                page = self._calls.send_patiently(Request("GET", path_of("queues", queue, "/keys"), query=query))
+            page = self._calls.send_patiently(Request("GET", path_of("queues", queue, "/keys"), query=query))
             busiest += [decode_key(key, page["partial"]) for key in page["busiest"]]
             configured += [decode_key(key, page["partial"]) for key in page["configured"]]
             partial = partial or page["partial"]
@@ -82,8 +81,7 @@ class Queues:
     def get_key(self, queue: str, limit_key: str) -> models.QueueKey:
         """Return a limit key's settings and the numbers of its jobs, even if it has neither."""
         query = {"limitKey": checked_limit_key(limit_key)}
-        with explain_missing_key_route():
-            answer = self._calls.send_patiently(Request("GET", path_of("queues", queue, "/key"), query=query))
+        answer = self._calls.send_patiently(Request("GET", path_of("queues", queue, "/key"), query=query))
         return decode_key(answer["key"], answer["partial"])
 
     def set_key(
@@ -99,27 +97,23 @@ class Queues:
             "limits": encode("KeyLimits", limits),
             "ifRevision": if_revision,
         }
-        with explain_missing_key_route():
-            answer = self._calls.send_patiently(Request("PUT", path_of("queues", queue, "/key"), body))
+        answer = self._calls.send_patiently(Request("PUT", path_of("queues", queue, "/key"), body))
         return int(answer["revision"])
 
     def pause_key(self, queue: str, limit_key: str, *, reason: str = "", for_: timedelta = OMITTED) -> None:
         """Stop starting the jobs of one limit key, by the rules of `pause`. The jobs of other keys go on."""
         body = {"limitKey": checked_limit_key(limit_key), **_pause_body(reason, for_)}
-        with explain_missing_key_route():
-            self._calls.send(Request("POST", path_of("queues", queue, "/key:pause"), body))
+        self._calls.send(Request("POST", path_of("queues", queue, "/key:pause"), body))
 
     def resume_key(self, queue: str, limit_key: str) -> None:
         """Let a paused limit key start jobs again."""
         body = {"limitKey": checked_limit_key(limit_key)}
-        with explain_missing_key_route():
-            self._calls.send(Request("POST", path_of("queues", queue, "/key:resume"), body))
+        self._calls.send(Request("POST", path_of("queues", queue, "/key:resume"), body))
 
     def reset_key(self, queue: str, limit_key: str) -> None:
         """Remove a limit key's own limits and its pause. Its jobs stay."""
         query = {"limitKey": checked_limit_key(limit_key)}
-        with explain_missing_key_route():
-            self._calls.send(Request("DELETE", path_of("queues", queue, "/key"), query=query))
+        self._calls.send(Request("DELETE", path_of("queues", queue, "/key"), query=query))
 
 
 def _pause_body(reason: str, for_: timedelta | None) -> dict[str, object]:

@@ -20,7 +20,6 @@ from synod.client._foreign_response import is_temporary_proxy_error
 from synod.client._job_id import ResultDecoder
 from synod.client._request import Request, path_of
 from synod.errors import (
-    InvalidArgumentError,
     JobFailedError,
     NotFoundError,
     ResourceExhaustedError,
@@ -43,8 +42,6 @@ _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
 
 _LONG_POLL_SECONDS = 2.0
 """How long a coordinator holds a request for an unfinished job. A longer poll would notice a hung coordinator later."""
-_POLL_PAUSE_SECONDS = 0.2
-"""The pause between requests to a coordinator of the first 0.2 release, which has no long polls."""
 _LAST_READ_SECONDS = 2.0
 """The deadline of the read that is made when a wait's timeout has passed."""
 _LONG_WAIT_SECONDS = 0.5
@@ -61,15 +58,10 @@ def wait_for_job(calls: Calls, job_id: str, timeout_seconds: float) -> Job:
     started_at = monotonic_seconds()
     ends_at = started_at + timeout_seconds
     message = f"job {job_id} has not finished within {timeout_seconds:g} s, and is not cancelled"
-    can_long_poll = True
 
     while (seconds_left := ends_at - monotonic_seconds()) > 0:
         try:
-            job = calls.send(_long_poll(read.path, seconds_left) if can_long_poll else read, seconds_left)
-        except InvalidArgumentError as error:
-            if not any(violation.field == "wait" for violation in error.violations):
-                raise
-            can_long_poll = False
+            job = calls.send(_long_poll(read.path, seconds_left), seconds_left)
         except SynodError as error:
             if is_temporary_proxy_error(error):
                 # The timeout has passed, or the proxy has asked for no more requests until after it.
@@ -81,8 +73,6 @@ def wait_for_job(calls: Calls, job_id: str, timeout_seconds: float) -> Job:
             if job.get("state") in _FINAL_STATES:
                 return decode(Job, job)
             _report_wait(calls, job, monotonic_seconds() - started_at)
-            if not can_long_poll:
-                sleep(min(_POLL_PAUSE_SECONDS, seconds_left))
 
     # The timeout may have passed before any long poll had its turn, although the job has finished.
     try:

@@ -216,7 +216,6 @@ def _tries_of(assignment: wire.Assignment) -> JobTries:
         has_policy=assignment.has_retry_policy,
         not_retried_errors=tuple(assignment.not_retried_errors),
         is_at_most_once=assignment.spec.mode == wire.EXECUTION_MODE_AT_MOST_ONCE,
-        accepts_advice=assignment.accepts_retry_advice,
     )
 
 
@@ -225,8 +224,7 @@ def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
         "job_id": assignment.job_id,
         "attempt": assignment.attempt,
         "fencing_token": assignment.fencing_token,
-        # A coordinator before version 0.3 doesn't send this number.
-        "failures": assignment.failed_attempts if assignment.tries_left else None,
+        "failures": assignment.failed_attempts,
     }
     if assignment.gpus:
         arguments["gpus"] = tuple(assignment.gpus)

@@ -504,7 +504,7 @@ class ChildProcess:
     def _report(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
         names = self._handlers_with_retry_for
         if names and attempt.assignment.spec.handler.handler in names:
-            outcome.apply_retry_for(end, attempt.assignment)
+            outcome.apply_retry_for(end)
         self._on_end(attempt, end)
 
     def _retire_requested(self, request: messages.Retire) -> None:

@@ -156,12 +156,12 @@ def _event_of(attempt: Attempt, end: wire.AttemptEnd, fields: dict[str, Any]) ->
     return _Event([*chunks, messages.Notify(fields, tuple(stored))], size_bytes, stored_bytes, attempt.author)
 
 
-def _is_last_try(assignment: wire.Assignment, end: wire.AttemptEnd) -> bool | None:
+def _is_last_try(assignment: wire.Assignment, end: wire.AttemptEnd) -> bool:
     if end.HasField("retry_advice"):
         return end.retry_advice.is_final
     if end.error_type in assignment.not_retried_errors:
         return True
-    return assignment.tries_left == 1 if assignment.tries_left else None
+    return assignment.tries_left == 1
 
 
 def _fields_of(attempt: Attempt, end: wire.AttemptEnd, started_at_ms: int) -> dict[str, Any]:
@@ -182,7 +182,8 @@ def _fields_of(attempt: Attempt, end: wire.AttemptEnd, started_at_ms: int) -> di
     }
     if outcome.is_snooze(end):
         if spec.mode == wire.EXECUTION_MODE_AT_MOST_ONCE and not end.waits_for_value_store:
-            fields.update(message="it asked to snooze, but mode atMostOnce forbids running it again")
+            message = "it asked to snooze, but mode atMostOnce forbids running it again"
+            fields.update(error_type="SnoozeRefused", message=message)
         else:
             fields.update(outcome="snoozed", error_type="", message="")
     return fields

@@ -122,7 +122,6 @@ class Run(NamedTuple):
     nominal_lease_seconds: float
     """After this long without contact, the cluster may have given the job to another worker, in any mode."""
     journal_scope: str = ""
-    """Empty if the cluster keeps no journals."""
     journal: tuple[bytes, ...] = ()
     """Each item is an encoded `JournalEntry`."""
     journal_version: int = 0

@@ -4,7 +4,6 @@ import signal
 from dataclasses import dataclass
 
 from synod._journal.entries import ValueProblem
-from synod._retries import NEEDS_UPGRADE
 from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod.worker.core.attempt import StopCause
 from synod.worker.core.messages import Finished
@@ -15,7 +14,6 @@ CRASH = "ProcessCrashed"
 """The error type of an attempt whose process has died."""
 
 # Leaves room for a note within the cluster's limit on a message.
-_MAX_ANNOTATED_CHARACTERS = 1_700
 _LOSS_MESSAGES = {
     "lease_lapsed": "no coordinator acknowledged a heartbeat in time",
     "outdated": "the cluster has given the attempt up",
@@ -58,7 +56,7 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
             return of_store_wait(finished.waits_for_value_store)
         if finished.suspended_on is not None:
             return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, suspended_on=finished.suspended_on)
-        end = _of_snooze(finished.snooze_ms)
+        end = wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, snooze_ms=finished.snooze_ms)
         if finished.held_by_patch is not None:
             end.error_type, end.message = "heldByPatch", finished.held_by_patch
         return end
@@ -108,27 +106,11 @@ def of_store_wait(message: str) -> wire.AttemptEnd:
     return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, waits_for_value_store=True, message=message)
 
 
-def apply_retry_for(end: wire.AttemptEnd, assignment: wire.Assignment) -> None:
+def apply_retry_for(end: wire.AttemptEnd) -> None:
     """Makes a failure final unless the child has advised a retry. So a timeout or a crash is always final."""
     has_failed = end.outcome in (wire.ATTEMPT_STATE_FAILED, wire.ATTEMPT_STATE_TIMED_OUT)
-    if not has_failed or is_snooze(end) or end.HasField("retry_advice"):
-        return
-    if assignment.accepts_retry_advice:
+    if has_failed and not is_snooze(end) and not end.HasField("retry_advice"):
         end.retry_advice.is_final = True
-    elif NEEDS_UPGRADE not in end.message:
-        end.message = (
-            f"{end.message[:_MAX_ANNOTATED_CHARACTERS]} (the handler has retry_for, but {NEEDS_UPGRADE})".lstrip()
-        )
-
-
-def _of_snooze(snooze_ms: int) -> wire.AttemptEnd:
-    """Only a cluster that ignores `snooze_ms` records the failure."""
-    return wire.AttemptEnd(
-        outcome=wire.ATTEMPT_STATE_FAILED,
-        error_type="SnoozeRefused",
-        message="it asked to snooze, which needs feature level 11: upgrade all coordinators",
-        snooze_ms=snooze_ms,
-    )
 
 
 def of_stop(cause: StopCause, detail: str = "") -> wire.AttemptEnd:

@@ -216,7 +216,7 @@ class Runner:
                 )
         self.stop([ref for ref in welcome.outdated if ref not in spared], "outdated", grace=False)
         self._lease.welcomed()
-        self._outbox.joins_reports = welcome.takes_reports_with_writes and self.needs.start_prefix is not None
+        self._outbox.joins_reports = self.needs.start_prefix is not None
         for child in self._pool.children:
             child.welcomed()
         if welcome.cluster_id != self._cluster_id:
@@ -410,7 +410,6 @@ def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:
     elif end.suspended_on:
         _logger.debug("Attempt %d of job %s is suspended until %r is over.", number, job_id, end.suspended_on)
     elif end.HasField("snooze_ms"):
-        # The message of a snooze is meant only for a cluster that refuses it.
         _logger.debug("Attempt %d of job %s asked to snooze for %d ms.", number, job_id, end.snooze_ms)
     elif end.message:
         _logger.warning("Attempt %d of job %s ended: %s", number, job_id, end.message)

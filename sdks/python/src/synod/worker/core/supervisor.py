@@ -373,8 +373,11 @@ class Supervisor:
             if self._is_broken:
                 # The attempts that have already arrived wait for the corrected code.
                 self._session.pause(_BROKEN)
-            elif self._session.pause(_STUCK if self._pool.is_stuck else None):
+            elif self._pool.is_stuck:
+                self._session.pause(_STUCK)
                 self._runner.give_back_waiting(f"the worker can't run it: {_STUCK}")
+            else:
+                self._session.pause(None)
             self._runner.sweep()
             if self._session.is_open and any(child.needs_new_session for child in self._pool.children):
                 self._session.renew()

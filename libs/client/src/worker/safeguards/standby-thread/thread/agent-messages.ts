@@ -21,7 +21,7 @@ export interface StandbyAssignment {
 }
 
 export interface StandbyResponse {
-  readonly welcome: { readonly clusterId: string; readonly knowsReady: boolean } | undefined;
+  readonly welcome: { readonly clusterId: string } | undefined;
   readonly assigned: readonly StandbyAssignment[];
   readonly cancelled: readonly WireAttemptRef[];
 }
@@ -79,7 +79,7 @@ export function decodeSessionResponse(bytes: Buffer): StandbyResponse {
   const response = new DecodedMessage(bytes);
   const welcome = response.message(1);
   return {
-    welcome: welcome && { clusterId: welcome.text(1), knowsReady: welcome.integer(6) === 1n },
+    welcome: welcome && { clusterId: welcome.text(1) },
     assigned: response.message(2)?.messages(1).map(assignmentOf) ?? [],
     cancelled: response.message(3)?.messages(1).map(refOf) ?? [],
   };

@@ -41,7 +41,6 @@ const FAILED_PRECONDITION = 9;
 export class StandbySession {
   readonly openedAtMs: number;
   private state: 'opening' | 'open' | 'closed' = 'opening';
-  private isDraining = false;
   private readonly active = new Map<string, ActiveAttempt>();
   /** The stopped handlers in this session's Hello. */
   private readonly listed: readonly WireStoppedHandlerInput[];
@@ -135,7 +134,7 @@ export class StandbySession {
   }
 
   private giveBack({ ref, isPrefetched }: ActiveAttempt): StandbyReport | undefined {
-    if (!this.isDraining || !this.modules.shared.claimToGiveBack(BigInt(ref.fencingToken))) return undefined;
+    if (!this.modules.shared.claimToGiveBack(BigInt(ref.fencingToken))) return undefined;
     // Giving a prefetched attempt back costs its job nothing, so the main thread has nothing to warn of.
     if (!isPrefetched) this.modules.post({ type: 'gaveBack', ref });
     return { end: { outcome: 'lost', message: BLOCKED_BEFORE_START, errorType: 'notStarted' } };
@@ -144,7 +143,7 @@ export class StandbySession {
   private receive(message: Buffer): void {
     if (this.isClosed) return;
     const { welcome, assigned, cancelled } = decodeSessionResponse(message);
-    if (welcome !== undefined) this.welcomed(welcome.clusterId, welcome.knowsReady);
+    if (welcome !== undefined) this.welcomed(welcome.clusterId);
     for (const { ref, isPrefetched } of assigned) {
       this.active.set(ref.fencingToken, { ref, isPrefetched, isStartReported: false });
     }
@@ -155,16 +154,14 @@ export class StandbySession {
     }
   }
 
-  private welcomed(clusterId: string, knowsReady: boolean): void {
+  private welcomed(clusterId: string): void {
     if (clusterId !== this.briefing.clusterId) {
       this.close();
       this.owner.giveUp('its cluster has been replaced');
       return;
     }
     this.state = 'open';
-    // A coordinator that doesn't know Ready would never give the worker a job again.
-    this.isDraining = knowsReady;
-    if (knowsReady) this.stream.write(encodeDraining(BLOCKED_REASON));
+    this.stream.write(encodeDraining(BLOCKED_REASON));
     this.owner.welcomed(this.address);
   }
 }

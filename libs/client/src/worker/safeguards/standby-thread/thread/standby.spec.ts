@@ -135,7 +135,7 @@ class Bench {
     const ended = request.reports?.reports.filter(({ end }) => end).map(({ fencingToken }) => Number(fencingToken));
     this.assigned = this.assigned.filter((token) => !ended?.includes(token));
     if (!request.hello) return;
-    this.send({ welcome: { clusterId: 'k', knowsReady: true } });
+    this.send({ welcome: { clusterId: 'k' } });
     const spec = { handler: { handler: 'work', payload: Buffer.alloc(300) } };
     const assignments = this.assigned.map((token) => ({ ...refOf(token), spec, prefetched: this.prefetched }));
     this.send({ assignments: { assignments } });

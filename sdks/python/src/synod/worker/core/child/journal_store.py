@@ -22,7 +22,6 @@ from synod._journal.entries import (
 )
 from synod._journal.limits import AT_MOST_ONCE
 from synod._journal.stored_results import StoredResults
-from synod._retries import NEEDS_UPGRADE
 from synod.worker.core.child.journal_size import JournalSize
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.value_link import ValueLink, hash_of, in_background
@@ -112,8 +111,6 @@ class ClusterStore:
     def refusal(self) -> str | None:
         if self._is_at_most_once:
             return AT_MOST_ONCE
-        if not self.scope:
-            return f"the handler made a durable call, but {NEEDS_UPGRADE}"
         if self.is_in_fork:
             return "a forked process can't make durable calls: start the process inside a step"
         return None

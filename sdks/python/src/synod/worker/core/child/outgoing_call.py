@@ -6,7 +6,7 @@ from synod._journal.entries import Answer, CallWrite
 from synod._value_limits import payload_size_problem
 from synod.client._encode import encode
 from synod.client._large_payloads import PayloadRefs
-from synod.client._surplus_payloads import are_jobs_too_large, detach_surplus
+from synod.client._surplus_payloads import detach_surplus
 from synod.worker.core.child.spec import encode_spec
 from synod.worker.generated import wire
 
@@ -41,7 +41,7 @@ class OutgoingCall:
 
     def shrink_after(self, answer: Answer) -> bool:
         """Makes the call smaller if the cluster has refused it for its size. Returns whether to send it again."""
-        is_too_large = answer.outcome == "refused" and are_jobs_too_large(answer.reason, answer.message)
+        is_too_large = answer.outcome == "refused" and answer.reason == "JOBS_TOO_LARGE"
         return is_too_large and self._has_store and detach_surplus(self._specs)
 
     def _fitting_call(self) -> wire.Call:

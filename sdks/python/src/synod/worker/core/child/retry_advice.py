@@ -28,7 +28,7 @@ def with_retry_advice(failure: Finished, context: Context, error: BaseException)
         return with_note(failure, f"the handler asked for a retry, but {context._retry_refusal}")
     if request is None and rules.retry_for is None:
         return failure
-    if request is None and not (rules.job.accepts_advice and rules.retries(error)):
+    if request is None and not rules.retries(error):
         # The supervisor makes every failure of such a handler final, unless it comes with advice.
         return failure
     try:
@@ -38,10 +38,10 @@ def with_retry_advice(failure: Finished, context: Context, error: BaseException)
 
 
 def as_final(failure: Finished, context: Context) -> Finished:
-    """Advises against any retry, if the cluster takes advice."""
+    """Advises against any retry."""
     from synod.worker.generated import wire
 
-    if context.retry_rules is None or not context.retry_rules.job.accepts_advice:
+    if context.retry_rules is None:
         return failure
     return failure._replace(retry_advice=wire.RetryAdvice(is_final=True).SerializeToString())
 

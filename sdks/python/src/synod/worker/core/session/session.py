@@ -3,10 +3,12 @@
 import asyncio
 import logging
 import random
+from collections.abc import Sequence
 from typing import Protocol
 
 import grpc
 
+from synod._old_cluster import UPGRADE_ADVICE
 from synod.worker.core.errors import WorkerError
 from synod.worker.core.session.connector import CallError, Connector, Stream
 from synod.worker.core.session.outbox import Outbox
@@ -15,6 +17,8 @@ from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
 
+# A cluster that offers this version of the journal has everything else that a handler needs.
+_MIN_JOURNAL_VERSION = 3
 _WELCOME_TIMEOUTS_SECONDS = (5, 10, 20, 40)
 _ACKNOWLEDGE_TIMEOUT_SECONDS = 10
 _GOODBYE_TIMEOUT_SECONDS = 3
@@ -52,20 +56,22 @@ class Session:
         self._draining = False
         self._pause_reason: str | None = None
         self._has_paused = False
-        self._knows_ready = False
         self._leaving = False
         self._goodbye_sent = False
+        self._is_cluster_too_old = False
         self._was_output_requested = False
         self._copies_output = False
 
     async def run(self) -> None:
-        """Returns after the worker has said goodbye. Raises `WorkerError` if the cluster refuses the worker."""
+        """Returns after the worker has said goodbye. Raises `WorkerError` if the cluster can't use the worker."""
         while not self._goodbye_sent:
             try:
                 await self._hold(self._address)
             except CallError as error:
                 if not self._goodbye_sent:
                     await self._fail_over(error)
+        if self._is_cluster_too_old:
+            raise WorkerError(f"The worker can't run jobs, because {UPGRADE_ADVICE}.")
 
     def renew(self) -> None:
         """Opens a new session, in which the coordinator repeats the assignments that are still current."""
@@ -83,16 +89,13 @@ class Session:
         self._draining = True
         self._outbox.due.set()
 
-    def pause(self, reason: str | None) -> bool:
-        """Asks for no assignments until this is called with None. Returns whether the worker is paused now."""
-        # An old coordinator could not put the worker back into service.
-        reason = reason if self._knows_ready else None
+    def pause(self, reason: str | None) -> None:
+        """Asks for no assignments until this is called with None."""
         if reason != self._pause_reason:
             if reason is not None:
                 _logger.warning("The worker takes no jobs for now: %s.", reason)
             self._pause_reason = reason
             self._outbox.due.set()
-        return reason is not None
 
     def leave_when_idle(self, is_idle: bool) -> None:
         """While `is_idle` is true, the session says goodbye as soon as all reports are acknowledged."""
@@ -159,7 +162,7 @@ class Session:
             self._owner.caught_up()
         draining_sent = pause_sent = False
         # The pause of an earlier session may still be in force.
-        is_ready_due = self._has_paused and self._knows_ready
+        is_ready_due = self._has_paused
         while True:
             self._outbox.due.clear()
             if self._draining and not draining_sent:
@@ -216,6 +219,10 @@ class Session:
                             self._owner.caught_up()
                 case "journal_answers":
                     self._outbox.journal.answer(response.journal_answers.answers)
+                case "assignments" if _is_from_old_cluster(response.assignments.assignments):
+                    # After a goodbye, the cluster knows that the assignments never started.
+                    self._is_cluster_too_old = True
+                    self.leave_when_idle(True)
                 case _:
                     if assignments := response.assignments.assignments:
                         self._leaving = False
@@ -229,7 +236,6 @@ class Session:
             self._served = wire.Hello(served_cluster_id=welcome.cluster_id, served_base=welcome.base)
         self.is_open = True
         self._copies_output = welcome.copies_output
-        self._knows_ready = welcome.knows_ready
         self._failures = 0
         self._slow_openings = 0
         self._owner.welcomed(welcome, address)
@@ -256,3 +262,8 @@ class Session:
                 raise CallError("it acknowledges no reports")
             if oldest_write is not None and oldest_write == self._outbox.journal.oldest_in_flight:
                 raise CallError("it answers no journal writes")
+
+
+def _is_from_old_cluster(assignments: Sequence[wire.Assignment]) -> bool:
+    """Whether the assignments come from a cluster that would ignore a handler's snoozes, retries or durable calls."""
+    return len(assignments) > 0 and assignments[0].journal_version < _MIN_JOURNAL_VERSION

@@ -1,7 +1,5 @@
 """A large value in the supervisor's memory."""
 
-import hashlib
-import itertools
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -19,13 +17,6 @@ class Value(NamedTuple):
     @property
     def size_bytes(self) -> int:
         return sum(map(len, self.chunks))
-
-    def split(self) -> list["Value"]:
-        """Returns the values of a batch."""
-        whole = b"".join(self.chunks)
-        bounds = itertools.pairwise(itertools.accumulate(self.value_sizes, initial=0))
-        contents = [whole[start:end] for start, end in bounds]
-        return [Value(hashlib.sha256(content).hexdigest(), [content]) for content in contents]
 
     def to_messages(self, number: int) -> list[Chunk]:
         return [Chunk(number, chunk) for chunk in self.chunks]

@@ -73,7 +73,6 @@ class ValueService:
         header = wire.UploadAttemptValueRequest(
             worker_id=self._worker_id, attempt=attempt, size_bytes=value.size_bytes, value_sizes=value.value_sizes
         )
-        is_batch = False
 
         async def send(stream: Stream[wire.UploadAttemptValueResponse]) -> None:
             await _unless_stalled(stream.write(header))
@@ -84,9 +83,7 @@ class ValueService:
             await _unless_stalled(asyncio.Future())
 
         async def receive(stream: Stream[wire.UploadAttemptValueResponse]) -> None:
-            nonlocal is_batch
             response = await stream.read()
-            is_batch = response.is_batch
             if response.sha256 != value.sha256:
                 raise CallError("the value was changed on its way to the coordinator")
             await stream.read_or_end()
@@ -95,14 +92,7 @@ class ValueService:
             async with self._call(address, "UploadAttemptValue", wire.UploadAttemptValueResponse) as stream:
                 await race(receive(stream), send(stream))
 
-        problem = await self._with_failover(upload_to)
-        if problem or is_batch or not value.value_sizes:
-            return problem
-        # A cluster before feature level 17 has taken the batch for one value.
-        for single in value.split():
-            if problem := await self.upload(attempt, single):
-                return problem
-        return None
+        return await self._with_failover(upload_to)
 
     async def close(self) -> None:
         while self._idle:
