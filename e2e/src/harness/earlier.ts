@@ -40,10 +40,10 @@ export function earlierBullmq(apps: string): typeof Backend & typeof Bullmq {
  * Restarts a coordinator on its data directory, with the programs in the folder `apps`, or with this repository's build
  * if `apps` is undefined. Resolves when the coordinator has caught up.
  */
-export async function restartCoordinator(cluster: LocalCluster, id: string, apps: string | undefined): Promise<void> {
+export async function restartCoordinator(cluster: LocalCluster, id: string, apps: string | undefined, flags: readonly string[] = []): Promise<void> {
   await stopCleanly(cluster, id);
   cluster.apps = apps;
-  await cluster.startCoordinator(id);
+  await cluster.startCoordinator(id, flags);
   const appliedSlots = async () => (await cluster.status()).members.map(({ appliedSlot }) => appliedSlot);
   const reached = Math.max(...(await appliedSlots()));
   await until(`${id} to catch up`, async () => (await appliedSlots()).every((slot) => slot >= reached) || undefined);

@@ -54,7 +54,8 @@ export function coordinatorIdsOf(count: number): string[] {
 
 /** A network without faults, where all processes listen on free loopback ports. */
 export class LoopbackNetwork implements ClusterNetwork {
-  private constructor(private readonly addresses: ReadonlyMap<string, string>) {}
+  /** `addresses` has the `host:port` of each coordinator, by its id. */
+  constructor(private readonly addresses: ReadonlyMap<string, string>) {}
 
   static async open(coordinators: number): Promise<LoopbackNetwork> {
     const ports = await freePorts(coordinators);

@@ -1,76 +1,8 @@
 import { useSynod } from '@synod/client/bullmq';
 import * as currentBullmq from 'bullmq';
-import type { FlowJob, Job, JobsOptions, Processor, Queue } from 'bullmq';
 import { earlierBullmq } from '../harness/earlier.js';
 import { untilPasses, type LocalCluster } from '../index.js';
-
-const HOUR_MS = 3_600_000;
-const EACH_SECOND = { every: 1_000 };
-const YEARLY = { pattern: '0 9 1 1 *', tz: 'Asia/Tokyo', startDate: '2090-06-01' };
-const connection = {};
-
-/** The options of the jobs that are stored with an id, by the jobs' names. */
-const WITH_IDS: Record<string, JobsOptions> = {
-  'job id': { jobId: 'order-1' },
-  deduplicated: { deduplication: { id: 'simple' } },
-  throttled: { deduplication: { id: 'throttle', ttl: HOUR_MS } },
-  debounced: { deduplication: { id: 'debounce', ttl: HOUR_MS, extend: true, replace: true }, delay: HOUR_MS },
-};
-
-/** Creates the objects of one copy of BullMQ, and closes them. */
-class Application {
-  private readonly opened: { close(): Promise<void> }[] = [];
-
-  constructor(private readonly bullmq: typeof currentBullmq) {}
-
-  queue(name: string): Queue {
-    const queue = new this.bullmq.Queue(name, { connection });
-    this.opened.push(queue);
-    return queue;
-  }
-
-  work(queueName: string, processor: Processor): void {
-    this.opened.push(new this.bullmq.Worker(queueName, processor, { connection }));
-  }
-
-  async addFlow(flow: FlowJob): Promise<void> {
-    const producer = new this.bullmq.FlowProducer({ connection });
-    this.opened.push(producer);
-    await producer.add(flow);
-  }
-
-  async close(): Promise<void> {
-    await Promise.all(this.opened.splice(0).map((closable) => closable.close()));
-  }
-}
-
-/** Returns a flow whose root sums to 3. Its children are in the queues `childQueues`. */
-function flowOf(
-  jobId: string,
-  queueName: string,
-  childQueues: readonly [string, string],
-  childIds: string[] = [],
-): FlowJob {
-  const children = childQueues.map((name, index) => ({
-    name: 'child',
-    queueName: name,
-    data: index + 1,
-    opts: { jobId: childIds[index] ?? '' },
-  }));
-  return { name: 'root', queueName, data: 0, opts: { jobId }, children };
-}
-
-/** Returns the sum of the job's data and its children's values. */
-async function sum(job: Job): Promise<number> {
-  const values = Object.values(await job.getChildrenValues<number>());
-  return values.reduce((total, value) => total + value, job.data as number);
-}
-
-function untilCounts(queue: Queue, counts: Record<string, number>): Promise<void> {
-  return untilPasses(`the counts of ${queue.name}`, async () => {
-    expect(await queue.getJobCounts()).toMatchObject(counts);
-  });
-}
+import { Application, EACH_SECOND, flowOf, storeUnfinished, sum, untilCounts, WITH_IDS, YEARLY } from './bullmq-application.js';
 
 /**
  * Points the released and the current backend at the cluster, and lets the released one store unfinished jobs, flows and
@@ -79,55 +11,7 @@ function untilCounts(queue: Queue, counts: Record<string, number>): Promise<void
 export async function storeBullmqJobs({ addresses }: LocalCluster, apps: string): Promise<void> {
   useSynod({ addresses });
   earlierBullmq(apps).useSynod({ addresses });
-  const released = new Application(earlierBullmq(apps));
-
-  await released.queue('jobs').add('retrying', 'stored', { attempts: 2, backoff: HOUR_MS });
-  released.work('jobs', async (job) => {
-    await job.log('first attempt');
-    throw new Error('not yet');
-  });
-  await released.addFlow(flowOf('half-done', 'flows', ['early-children', 'flows']));
-  released.work('early-children', sum);
-  await untilCounts(released.queue('jobs'), { delayed: 1 });
-  await untilCounts(released.queue('early-children'), { completed: 1 });
-  await released.close();
-
-  const options = { waiting: {}, prioritized: { priority: 5 }, delayed: { delay: HOUR_MS }, ...WITH_IDS };
-  const jobs = released.queue('jobs');
-  for (const [name, opts] of Object.entries(options)) await jobs.add(name, 'stored', opts);
-  await released.addFlow(flowOf('not-started', 'flows', ['flows', 'flows']));
-  const schedulers = released.queue('schedulers');
-  await schedulers.upsertJobScheduler('tick', EACH_SECOND, { data: 'stored' });
-  await schedulers.upsertJobScheduler('yearly', YEARLY, { data: 'yearly' });
-  await released.close();
-}
-
-/** Checks that the released cluster and worker obey the keys of the current backend, which are the jobs' names. */
-export async function checkLimitKeys({ addresses, client }: LocalCluster, apps: string): Promise<void> {
-  useSynod({ addresses, limitKey: ({ name }) => name });
-  earlierBullmq(apps).useSynod({ addresses });
-  const released = new Application(earlierBullmq(apps));
-  await client.queues.set('keyed', { fair: true });
-  const current = new Application(currentBullmq);
-  const queue = current.queue('keyed');
-  await queue.addBulk(['large', 'large', 'large', 'small'].map((name) => ({ name, data: {} })));
-  await current.addFlow({ name: 'root', queueName: 'keyed', children: [{ name: 'child', queueName: 'keyed' }] });
-  for (const name of ['old', 'upserted']) await queue.upsertJobScheduler('hourly', { every: HOUR_MS }, { name });
-  const debounce = { deduplication: { id: 'debounce', replace: true }, delay: HOUR_MS };
-  for (const name of ['old', 'debounced']) await queue.add(name, {}, debounce);
-  await queue.promoteJobs();
-
-  const ran: string[] = [];
-  released.work('keyed', async ({ name }) => ran.push(name));
-  await untilCounts(queue, { completed: 8 });
-  expect(ran.slice(0, 2)).toEqual(['large', 'small']);
-  const keys: string[] = [];
-  for await (const { spec } of client.list({ queue: 'keyed', states: ['succeeded'], childJobs: true })) {
-    if (spec.handler) keys.push(spec.limitKey ?? 'none');
-  }
-  expect(keys.sort()).toEqual(['child', 'debounced', 'large', 'large', 'large', 'root', 'small', 'upserted']);
-  await queue.removeJobScheduler('hourly');
-  await Promise.all([released.close(), current.close()]);
+  await storeUnfinished(new Application(earlierBullmq(apps)));
 }
 
 /** Declares the tests for a cluster that was upgraded after `storeBullmqJobs`. */

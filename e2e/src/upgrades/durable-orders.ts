@@ -3,6 +3,7 @@ import type * as Client from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import type { LocalCluster } from '../harness/cluster.js';
 import { until } from '../harness/until.js';
+import { withWorker } from './with-worker.js';
 
 const DAY_MS = 86_400_000;
 
@@ -19,17 +20,8 @@ export class DurableOrders {
   constructor(private readonly cluster: LocalCluster) {}
 
   /** Runs `action` while a worker of this library serves the orders. */
-  async withWorker<Result>(library: typeof Client, action: () => Promise<Result>): Promise<Result> {
-    const handlers = this.handlers(library);
-    const worker = new library.SynodWorker({ addresses: this.cluster.addresses, handlers });
-    await worker.start();
-    try {
-      return await action();
-    } finally {
-      await worker.stop();
-      // Only one copy of the library in a process can make `instanceof` work for replayed errors.
-      Reflect.deleteProperty(Error, Symbol.hasInstance);
-    }
+  withWorker<Result>(library: typeof Client, action: () => Promise<Result>): Promise<Result> {
+    return withWorker({ cluster: this.cluster, library }, this.handlers(library), action);
   }
 
   /** Submits an order, and returns its id once it sleeps. The order then holds a signal that it has not yet awaited. */

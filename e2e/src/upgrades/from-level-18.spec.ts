@@ -17,10 +17,6 @@ const released = earlierApps('bb69ad56a041f63f47447208f77b68f04a9c0da0');
   testUpgradeFrom({
     released: released ?? '',
     level: 18,
-    consumed: {
-      id: { booked: [1], states: ['succeeded'] },
-      key: { booked: [1, 2, 3], states: ['succeeded', 'succeeded', 'succeeded'] },
-    },
     beforeUpgrade: async (cluster) => {
       await storeBullmqJobs(cluster, released ?? '');
       keys = await ConfiguredKeys.start(cluster);

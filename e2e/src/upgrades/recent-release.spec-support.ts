@@ -12,24 +12,28 @@ import { WaitingConsumers } from './waiting-consumers.js';
 
 const DAY_MS = 86_400_000;
 const RIGHT_AT_ONCE = { attempts: 1, isResultRight: true };
+/** What `WaitingConsumers.finish` returns, by how the job's messages were sent. */
+const CONSUMED = {
+  id: { booked: [1], states: ['succeeded'] },
+  key: { booked: [1, 2, 3], states: ['succeeded', 'succeeded', 'succeeded'] },
+};
 
 interface Release {
   /** The folder that `earlierApps` has returned. */
   readonly released: string;
   readonly level: number;
-  /** What `WaitingConsumers.finish` returns for a job of the release, by how its messages were sent. */
-  readonly consumed: Readonly<Record<'id' | 'key', object>>;
   /** Stores more on the released cluster, for tests that the caller declares. */
   readonly beforeUpgrade?: (cluster: LocalCluster) => Promise<void>;
   /** Runs while only one coordinator is upgraded. It has just led, but a busy machine may have caused an election. */
-  readonly whileMixed?: (cluster: LocalCluster, upgradedId: string) => Promise<void>;
+  readonly whileMixed?: () => Promise<void>;
 }
 
-/** Declares the tests of an upgrade under load from a release that has stored values and messages. */
-export function testUpgradeFrom({ released, level, consumed, beforeUpgrade, whileMixed }: Release): void {
+/** Declares the tests of an upgrade under load from a release, and of its rollback. */
+export function testUpgradeFrom({ released, level, beforeUpgrade, whileMixed }: Release): void {
   let cluster: LocalCluster;
   let orders: DurableOrders;
   let consumers: WaitingConsumers;
+  let consumerIds: Readonly<Record<'id' | 'key', string>>;
   let sleeping: SleepingOrders;
   let largeJobs: LargeJobs;
   let finishedLargeJobs: string[];
@@ -52,8 +56,7 @@ export function testUpgradeFrom({ released, level, consumed, beforeUpgrade, whil
     orders = new DurableOrders(cluster);
     sleeping = await leaveOrdersSleeping(orders, released);
     consumers = new WaitingConsumers(cluster, earlierLibrary(released));
-    await consumers.leaveWaiting('by-id', 'id');
-    await consumers.leaveWaiting('by-key', 'key');
+    consumerIds = { id: await consumers.leaveWaiting('by-id', 'id'), key: await consumers.leaveWaiting('by-key', 'key') };
     await beforeUpgrade?.(cluster);
 
     await until('the value store', async () => (await cluster.status()).valueStore?.available || undefined);
@@ -78,16 +81,13 @@ export function testUpgradeFrom({ released, level, consumed, beforeUpgrade, whil
   it.each(['id', 'key'] as const)(
     'a job that the release left waiting with unread messages for its %s ends as it would have there',
     async (sentBy) => {
-      expect(await consumers.finish(`by-${sentBy}`)).toEqual(consumed[sentBy]);
+      expect(await consumers.finish(`by-${sentBy}`, consumerIds[sentBy])).toEqual(CONSUMED[sentBy]);
     },
   );
 
   it('a new consumer on the released library passes its unread messages on', async () => {
-    await consumers.leaveWaiting('new', 'key');
-    expect(await consumers.finish('new')).toEqual({
-      booked: [1, 2, 3],
-      states: ['succeeded', 'succeeded', 'succeeded'],
-    });
+    const jobId = await consumers.leaveWaiting('new', 'key');
+    expect(await consumers.finish('new', jobId)).toEqual(CONSUMED.key);
   });
 
   it.each(['released', 'current'] as const)(

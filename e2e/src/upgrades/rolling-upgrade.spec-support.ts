@@ -10,13 +10,14 @@ import type { LocalCluster } from '../index.js';
 export const patient = (text: string): JobSpec => ({ exec: script(text), lostAfterMs: HANG_LIMIT_MS });
 
 /**
- * Upgrades the three coordinators and the agent `w1` of a released cluster, one at a time. It checks that no job is lost
- * or repeated, and that the members agree whichever version leads. `whileMixed` runs while only one of them is upgraded.
+ * Upgrades the three coordinators and the agent `w1` of a released cluster one at a time, rolls them all back, and
+ * upgrades them again. The release's guard runs throughout. It checks that no job is lost or repeated, and that the
+ * members agree whichever version leads. `whileMixed` runs while only one coordinator is upgraded.
  */
 export async function upgradeUnderLoad(
   cluster: LocalCluster,
   releasedLevel: number,
-  whileMixed?: (cluster: LocalCluster, upgradedId: string) => Promise<void>,
+  whileMixed?: () => Promise<void>,
 ): Promise<void> {
   const released = cluster.apps;
   const gate = new Gate(cluster.directory);
@@ -26,9 +27,7 @@ export async function upgradeUnderLoad(
 
   const last = await cluster.leader();
   const [first = '', second = ''] = cluster.coordinatorIds().filter((id) => id !== last);
-  await restartCoordinator(cluster, first, undefined);
-  // The upgrade can still be rolled back, because the log keeps its format.
-  await restartCoordinator(cluster, first, released);
+  const pinned = ['--feature-level-max', String(releasedLevel)];
   await restartCoordinator(cluster, first, undefined);
   await expectEqualStatesAfterAWorkflow(cluster, releasedLevel);
   await until('the new version to lead', async () => {
@@ -36,19 +35,31 @@ export async function upgradeUnderLoad(
     return (await cluster.leader()) === first || undefined;
   });
   await expectEqualStatesAfterAWorkflow(cluster, releasedLevel);
-  await whileMixed?.(cluster, first);
+  await whileMixed?.();
 
-  for (const id of [second, last]) await restartCoordinator(cluster, id, undefined);
-  await untilPasses('a higher feature level', async () => {
-    expect(Math.min(...(await featureLevels(cluster)))).toBeGreaterThan(releasedLevel);
+  // One pinned member keeps the way back open.
+  await restartCoordinator(cluster, second, undefined);
+  await restartCoordinator(cluster, last, undefined, pinned);
+  await restartAgent(cluster, 'w1', undefined);
+  await expectEqualStatesAfterAWorkflow(cluster, releasedLevel);
+
+  await restartAgent(cluster, 'w1', released);
+  for (const id of [first, second, last]) await restartCoordinator(cluster, id, released);
+  await expectEqualStatesAfterAWorkflow(cluster, releasedLevel);
+
+  for (const id of [first, second, last]) await restartCoordinator(cluster, id, undefined);
+  await untilPasses('the next feature level', async () => {
+    expect(await featureLevels(cluster)).toEqual([releasedLevel + 1]);
   });
+  // The release's agent serves the new feature level too.
+  await expectEqualStatesAfterAWorkflow(cluster, releasedLevel + 1);
   await restartAgent(cluster, 'w1', undefined);
   gate.open();
   expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded', attempts: [{ attempt: 1 }] });
   expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
 }
 
-async function expectEqualStatesAfterAWorkflow(cluster: LocalCluster, releasedLevel: number): Promise<void> {
+async function expectEqualStatesAfterAWorkflow(cluster: LocalCluster, level: number): Promise<void> {
   const steps = [
     { name: 'first', job: { ...patient('true'), array: 3, delayMs: 10 } },
     { name: 'second', job: patient('true'), needs: { first: 'succeeded' } as const },
@@ -56,5 +67,5 @@ async function expectEqualStatesAfterAWorkflow(cluster: LocalCluster, releasedLe
   const { jobId } = await cluster.client.submit({ workflow: { steps } });
   expect((await cluster.client.wait(jobId)).state).toBe('succeeded');
   expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
-  expect(await featureLevels(cluster)).toEqual([releasedLevel]);
+  expect(await featureLevels(cluster)).toEqual([level]);
 }

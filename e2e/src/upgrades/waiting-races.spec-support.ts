@@ -2,23 +2,10 @@ import * as currentLibrary from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { earlierLibrary } from '../harness/earlier.js';
 import type { LocalCluster } from '../index.js';
-import { submitUntilWaiting, withWorker, type Handler } from './races.spec-support.js';
+import { race } from './race.js';
+import { submitUntilWaiting, withWorker } from './with-worker.js';
 
 type Version = 'released' | 'current';
-
-const HANDLER = 'race';
-
-/** Returns a handler that races a call, which no worker runs, against the signal `stop`, and then cancels the call. */
-function race(library: typeof currentLibrary): Handler {
-  return async ({ patched, publish, start, select, cancelCall }) => {
-    const isInsured = await patched('insurance');
-    publish({ stage: 'packing' });
-    const pack = await start('pack', library.defineHandler<null>('never-packed').job(null));
-    const { kind } = await select('first', { calls: [pack], signals: ['stop'] });
-    await cancelCall('unpack', pack);
-    return { isInsured, winner: kind, callId: pack.jobId };
-  };
-}
 
 /** Jobs that a released worker has left waiting in a `select`: one for a worker of each version to finish. */
 export class WaitingRaces {
@@ -31,9 +18,9 @@ export class WaitingRaces {
   /** `released` is the folder that `earlierApps` has returned. */
   static async start(cluster: LocalCluster, released: string): Promise<WaitingRaces> {
     const library = earlierLibrary(released);
-    const jobIds = await withWorker(cluster, library, HANDLER, race(library), async () => ({
-      released: await submitUntilWaiting(cluster, HANDLER, 'select'),
-      current: await submitUntilWaiting(cluster, HANDLER, 'select'),
+    const jobIds = await withWorker({ cluster, library }, [race(library)], async () => ({
+      released: await submitUntilWaiting(cluster, 'race', 'select'),
+      current: await submitUntilWaiting(cluster, 'race', 'select'),
     }));
     return new WaitingRaces(cluster, released, jobIds);
   }
@@ -47,7 +34,7 @@ export class WaitingRaces {
     expect(await cluster.cli(['job', 'signal', `${jobId}.stop`], apps)).toMatchObject({ status: 0 });
 
     const library = version === 'released' ? earlierLibrary(released) : currentLibrary;
-    const job = await withWorker(cluster, library, HANDLER, race(library), () =>
+    const job = await withWorker({ cluster, library }, [race(library)], () =>
       cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS }),
     );
     const { callId, ...result } = currentLibrary.resultOf<{ callId: string }>(job);

@@ -7,7 +7,7 @@ import { inPod, PodJobs, statesOf, UNTIL_RELEASED } from '../pods/pod-jobs.js';
 import { API } from '../pods/pod-namespace.js';
 import { BUSYBOX } from '../pods/templates.js';
 
-const RELEASED_LEVEL = 16;
+const RELEASED_LEVEL = 18;
 const RESTRICTED = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 const SHARED = {
   securityContext: {
@@ -45,9 +45,9 @@ const RELEASED_TEMPLATES = {
   },
 };
 
-const released = podsMissing === undefined ? earlierApps('6751f4b72648377ad17ae7598079bf222d56e42e') : undefined;
+const released = podsMissing === undefined ? earlierApps('bb69ad56a041f63f47447208f77b68f04a9c0da0') : undefined;
 
-(released === undefined ? describe.skip : describe)('an upgrade of jobs in pods from feature level 16', () => {
+(released === undefined ? describe.skip : describe)('an upgrade of jobs in pods from feature level 18', () => {
   let pods: PodCluster;
   let jobs: PodJobs;
   let running: string;
