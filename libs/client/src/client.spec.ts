@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
-import { apiError, rpcError } from '@synod/rpc';
+import { rpcError } from '@synod/rpc';
 import { HANG_LIMIT_MS, STEPPED_TIME, VirtualClock } from '@synod/testkit';
 import type { UnavailableNotice } from './connection/calls.js';
 import { SynodClient } from './client.js';

@@ -537,6 +537,7 @@ export class TestJobs {
       inputs: inputsOf(found),
       failedAttempts,
       triesLeft: triesLeftOf(found),
+      acceptsRetryAdvice: true,
       hasRetryPolicy: Boolean(spec.retry),
       notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
       journalVersion: 4,

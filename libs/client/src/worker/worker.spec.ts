@@ -716,7 +716,7 @@ it('a worker that gets a job from a cluster before version 0.8 says goodbye and 
   const worker = await start(bench, handler);
   bench.assign(await bench.session(1), { ...assignment(1), journalVersion: 2 });
   await expect(worker.stopped).rejects.toMatchObject({ facts: { reason: 'FEATURE_LEVEL_TOO_LOW' } });
-  await bench.goodbye.promise;
+  await bench.goodbye.happened;
   expect(handler).not.toHaveBeenCalled();
   expect(bench.reports).toEqual([]);
 });

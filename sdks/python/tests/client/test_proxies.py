@@ -231,9 +231,7 @@ def test_a_burst_of_writes_renews_its_stamp(start_proxy: StartProxy, monkeypatch
     assert proxy.stamps_and_tries == [("7", "1"), ("7", "1"), ("8", "1")]
 
 
-def test_a_cluster_without_a_route_is_asked_to_upgrade_and_gets_no_write(
-    start_proxy: StartProxy, call: Call
-) -> None:
+def test_a_cluster_without_a_route_is_asked_to_upgrade_and_gets_no_write(start_proxy: StartProxy, call: Call) -> None:
     proxy = start_proxy(problem(404, "PATH_UNKNOWN"), stamps=[problem(404, "PATH_UNKNOWN")])
     with pytest.raises(errors.ConflictError, match="upgrade") as caught:
         call(proxy.url, lambda client: client.cancel("j1"))

@@ -3,7 +3,6 @@ import type { ExecTask, JobSpec } from '@synod/jobs';
 import { MAX_PREFETCH_WAIT_MS } from '@synod/wire';
 import type { PreparationFailure } from '../preparation/directory-preparer.js';
 import { Bench, ENDED, ref, spec } from './agent-bench.spec-support.js';
-import { WorkerAgent } from './worker-agent.js';
 
 const task: ExecTask = { ...(spec().task as ExecTask), files: [{ sha256: 'ab'.repeat(32), paths: [] }] };
 const REF = ref('a', 1);

@@ -1,5 +1,4 @@
 import type { WireJournalEntry } from '@synod/wire';
-import type { DurableMiddleware } from '../../middleware/attempts.js';
 import { Bench, gate, turns, type Context } from './bench.spec-support.js';
 import { CANCELLED, entryOf, FAILED, startOf, WAITING } from './entries.spec-support.js';
 import { CallFailed, JobCancelled, SignalRejected } from './errors.js';

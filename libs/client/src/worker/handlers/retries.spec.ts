@@ -1,10 +1,9 @@
 import { STEPPED_TIME } from '@synod/testkit';
-import type { WireAssignment, WireAttemptEndInput } from '@synod/wire';
 import { TestClient } from '../../testing.js';
 import type { JobOptions } from '../../index.js';
 import type { HandlerContext, RetryMethods } from './context.js';
 import { defineHandler } from './define-handler.js';
-import { AttemptRetries, Retry, UnrecoverableError } from './retries.js';
+import { Retry, UnrecoverableError } from './retries.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
