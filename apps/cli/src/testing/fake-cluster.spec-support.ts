@@ -1,5 +1,5 @@
-import { apiError, createRpcServer, rpcError, serverStream } from '@synod/rpc';
-import { unary, unimplemented, type RpcServer } from '@synod/rpc';
+import { acceptStream, apiError, bidi, createRpcServer, rpcError, serverStream } from '@synod/rpc';
+import { encodeStatus, toRpcError, unary, unimplemented, type RpcServer } from '@synod/rpc';
 import {
   services,
   type WireAttemptInput,
@@ -20,7 +20,10 @@ import {
   type WireSimulatePlacementResponseInput,
   type WireWatchEventsResponseInput,
   type WireSetWorkerSchedulingRequest,
+  type WireSubmission,
+  type WireSubmissionAnswerInput,
   type WireSubmitJobRequest,
+  type WireSubmitStreamRequest,
   type WireWorkerInput,
 } from '@synod/wire';
 import { FAKE_ACCESS } from './fake-access.spec-support.js';
@@ -138,7 +141,13 @@ export class FakeCluster {
       submitJobs: unary(async ({ specs, ...key }) => ({
         jobIds: specs.map((spec, index) => this.submit(spec, key, `specs[${index}]`)),
       })),
-      submitStream: unimplemented,
+      submitStream: bidi((stream) => {
+        acceptStream(stream);
+        stream.on('data', ({ submissions }: WireSubmitStreamRequest) => {
+          stream.write({ answers: submissions.map((submission) => this.answer(submission)) });
+        });
+        stream.on('end', () => stream.end());
+      }),
       getJob: unary(async ({ jobId }) => ({ job: this.find(jobId) })),
       listJobs: unary(async (request) => {
         this.listed.push(request);
@@ -338,6 +347,14 @@ export class FakeCluster {
     for (const watcher of this.watchers) watcher.end();
     for (const end of this.logReaders) end();
     await this.server?.stop(0);
+  }
+
+  private answer({ requestId, specs, ...key }: WireSubmission): WireSubmissionAnswerInput {
+    try {
+      return { requestId, jobIds: [this.submit(specs[0] ?? null, key)] };
+    } catch (error) {
+      return { requestId, error: encodeStatus(toRpcError(error).facts) };
+    }
   }
 
   private submit(

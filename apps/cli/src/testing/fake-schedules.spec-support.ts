@@ -76,8 +76,12 @@ export class FakeSchedules {
       }),
       triggerSchedule: unary(async (request) => {
         this.asked.push(['trigger', request]);
-        if (request.scheduleId === 'dies')
-          throw rpcError('UNAVAILABLE', 'OUTCOME_UNKNOWN', 'no majority has confirmed it');
+        if (request.scheduleId === 'dies') {
+          const isRepeat = this.asked.length > 1;
+          throw isRepeat
+            ? apiError('WRITE_EXPIRED', 'the stamp is too old')
+            : apiError('OUTCOME_UNKNOWN', 'no majority has confirmed it');
+        }
         const fires = request.overlap === 'OVERLAP_POLICY_ALLOW_ALL';
         return fires
           ? { outcome: 'FIRING_OUTCOME_FIRED', reason: 'due', jobId: 'j1' }

@@ -164,11 +164,11 @@ describe('schedule', () => {
   });
 });
 
-it('trigger whose answer is lost says where to look, and is not repeated', async () => {
+it('a trigger whose answer is lost, and whose repeat comes too late, says where to look', async () => {
   await run('schedule', 'create', 'dies', '--every', '1m', '--', 'true');
   await expect(run('schedule', 'trigger', 'dies')).resolves.toBe(4);
   expect(io.stderr.text).toBe('synod: the answer was lost: the ledger of schedule dies says whether it fired\n');
-  expect(cluster.asked).toHaveLength(1);
+  expect(cluster.asked).toHaveLength(2);
 });
 
 describe('a file with schedules', () => {
