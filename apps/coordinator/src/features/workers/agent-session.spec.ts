@@ -1,4 +1,5 @@
 import { encodeCommand } from '@synod/contracts';
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, Command } from '@synod/jobs';
 import type { WireSessionRequest } from '@synod/wire';
 import { anEnd, aSpec, aWorker, settled, watched } from '../../testing/basics.spec-support.js';
@@ -234,6 +235,7 @@ describe('agent session', () => {
 
     it('reports wait while a recovered cluster is frozen, and are proposed after the release', async () => {
       const coordinator = new TestCoordinator();
+      coordinator.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
       const { stream, session } = await coordinator.open();
       const [jobId = ''] = coordinator.state.submit(1);
       coordinator.assign(jobId);
