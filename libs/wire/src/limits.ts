@@ -73,12 +73,7 @@ export const ARRAY_MAX_SIZE = 1_000_000;
 export const DEMANDS_MAX = 16;
 export const GPUS_MAX = 1_024;
 
-/**
- * A marker that makes an older coordinator reject a job that it would run incorrectly. Clients add it to the required
- * worker labels of a job that uses workflows, arrays, broadcasts, resources or constraints. An older coordinator finds
- * the label's name invalid, and rejects the job. Without the marker, it would ignore those features and run the job
- * once, on any worker.
- */
+/** Clients of 0.8 add this required worker label to a job with child jobs, resources or constraints. It is ignored. */
 export const NEEDS_PARTS_LABEL = '!parts';
 
 /**
@@ -342,12 +337,7 @@ export const SECRET_QUEUES_MAX = 100;
  */
 export const MASKED_VALUE_MIN_BYTES = 4;
 
-/**
- * A label name that stops older coordinators from accepting a job with secrets. They don't support secrets, so they
- * would expose the secret values and run the job without its secret files. Clients add this label to the job's required
- * worker labels. An older coordinator finds the name invalid and rejects the job. A newer coordinator just removes the
- * label.
- */
+/** Clients of 0.8 add this required worker label to a job with secrets. It is ignored. */
 export const NEEDS_SECRETS_LABEL = '!secrets';
 
 export const PARAMETERS_MAX = 64;

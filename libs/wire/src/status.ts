@@ -31,10 +31,7 @@ export interface FieldViolation {
   readonly reason?: string;
 }
 
-/**
- * The reason of a violation by jobs that take too many bytes. The libraries then move payloads to the value store. Those
- * of version 0.5 recognize such a violation by its description, so its wording must not change.
- */
+/** The reason of a violation by jobs that take too many bytes. The libraries then move payloads to the value store. */
 export const JOBS_TOO_LARGE = 'JOBS_TOO_LARGE';
 
 /**

@@ -42,7 +42,7 @@ export function successorReason(view: JobsView, { jobId, waitsUntilMs }: JobReco
 export function stoppedHandlerNote(view: JobsView, { jobId, state, attempts }: JobRecord): string {
   const active = attempts.at(-1);
   if (state === 'assigned') {
-    // A worker before version 0.6 lists no stopped handlers, and gives the job back instead.
+    // A worker gives back a job that it can't start.
     const previous = attempts.at(-2);
     if (previous?.end?.errorType !== 'notStarted' || previous.workerId !== active?.workerId) return '';
     return `, which gave it back last time: ${previous.end.message}`;

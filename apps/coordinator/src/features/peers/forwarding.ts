@@ -79,7 +79,7 @@ export async function answerForwarded(
 
 /**
  * Returns the Paxos ballot that the follower says it has promised, from the follower's forwarded request. Returns
- * undefined for followers of older versions, which don't send it.
+ * undefined for a follower that may not vote yet, which sends none.
  */
 function promiseOf({ promise }: WireForwardRequest): HeldPromise | undefined {
   if (!promise) return undefined;
@@ -108,7 +108,7 @@ function recordHeartbeats(
 ): void {
   for (const { workerId, incarnation } of relayed.disconnected.map(heartbeatFromWire)) {
     // A follower that was frozen or cut off reports the end of sessions that their workers have long since replaced.
-    // Followers of older versions don't say who they are.
+    // A follower that may not vote yet sends no promise, and so no id.
     const hasMoved = followerId !== undefined && modules.coordinatorOf(workerId) !== followerId;
     if (!hasMoved) modules.gone(workerId, incarnation);
   }

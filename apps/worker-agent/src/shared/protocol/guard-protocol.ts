@@ -47,7 +47,7 @@ export interface HttpRules {
    * is common.
    */
   readonly forbidPrivate: boolean;
-  /** An agent of an earlier version doesn't send it. */
+  /** Without it, requests go directly to their hosts. */
   readonly proxy?: ProxySettings;
 }
 
@@ -76,7 +76,7 @@ export interface StartOrder {
   /** The attempt's fencing token: a 64-bit number, written in decimal. */
   readonly fencingToken: string;
   readonly workerId: string;
-  /** The job's queue. An agent of an earlier version doesn't send it. */
+  /** The job's queue. */
   readonly queue?: string | undefined;
   readonly command: string;
   readonly args: readonly string[];

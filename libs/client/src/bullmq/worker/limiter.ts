@@ -87,7 +87,7 @@ export class Limiter {
     const current = declarationOf(defaultRate && { max: defaultRate.tokens, duration: defaultRate.perMs });
     const own = declarationOf(this.own);
     if (current === own) return this.checkAfter(OWN_CHECK_MS);
-    const wanted = strictest([own, ...(await this.declarations(current))]);
+    const wanted = strictest([own, ...(await this.declarations())]);
     if (declarationOf(wanted) !== current) {
       await configure(this.scope, ({ defaultRate: _, ...others }) =>
         wanted ? { ...others, defaultRate: rateOf(wanted) } : others,
@@ -100,11 +100,10 @@ export class Limiter {
     this.checkAfter(FOREIGN_CHECK_MS);
   }
 
-  /** Workers before 0.7 have no label, and may have set the `current` limiter. */
-  private async declarations(current: Declaration): Promise<Declaration[]> {
+  private async declarations(): Promise<Declaration[]> {
     const { client, queue } = this.scope;
     const workers = (await client.workers()).filter(({ handlers }) => handlers.includes(handlerOf(queue)));
-    return workers.map(({ labels }) => labels[LIMITER_LABEL] ?? current);
+    return workers.flatMap(({ labels }) => labels[LIMITER_LABEL] ?? []);
   }
 
   private checkAfter(delayMs: number): void {

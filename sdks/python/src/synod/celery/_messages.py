@@ -27,7 +27,7 @@ CONTINUES_LABEL = "celery.continues"
 SENT_EVENT_PROPERTY = "send_sent_event"
 """Set in a message's properties if its sender has `task_send_sent_event`."""
 LIMIT_KEY_PROPERTY = "synod_limit_key"
-"""The job's limit key is among a message's properties, because a worker of 0.7 refuses new fields of `TaskMessage`."""
+"""The property of a message that holds its job's limit key."""
 
 
 @dataclass(frozen=True, kw_only=True)
