@@ -719,6 +719,9 @@ it('a worker that gets a job from a cluster before version 0.8 says goodbye and 
   await bench.goodbye.happened;
   expect(handler).not.toHaveBeenCalled();
   expect(bench.reports).toEqual([]);
+  expect(emitWarning.mock.calls).toEqual([
+    [expect.stringContaining('upgrade it'), { type: 'SynodWarning', code: 'SYNOD_CLUSTER_TOO_OLD' }],
+  ]);
 });
 
 it('the recorded outcome is unknown if the coordinator names none, or the worker stops first', async () => {

@@ -31,6 +31,7 @@ import { clusterTooOld, toClientError } from '../../connection/faults.js';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { realTimers } from '../../real-time/timers.js';
 import { systemTime } from '../../system-time.js';
+import { warnOnce } from '../../warnings.js';
 import type { KeepPolicy } from '../../generated/input-types.js';
 import type { Resources } from '../../types.js';
 import { withoutUnset } from '../../values/plain.js';
@@ -413,7 +414,14 @@ export class Session {
 
   /** Says goodbye before it stops the worker, so that the cluster knows that the assignments never started. */
   private leaveOldCluster(): void {
-    const finish = () => this.finish(clusterTooOld('failedPrecondition'));
+    const error = clusterTooOld('failedPrecondition');
+    // `start` has resolved by now, so a program that doesn't await `stopped` would end without a word.
+    warnOnce(
+      'SYNOD_CLUSTER_TOO_OLD',
+      this.options.workerId,
+      `Worker ${this.options.workerId} stops, because ${error.message}.`,
+    );
+    const finish = () => this.finish(error);
     if (this.runner.isEmpty) void this.stream.goodbye().then(finish);
     else finish();
   }
