@@ -221,11 +221,15 @@ async function peerStatus(
     return { id, member: { id, address, happy: false, problem }, backup: null };
   };
   try {
-    const { pollIntervalMs = 0 } = modules.own().replica?.peers.find(({ nodeId }) => nodeId === id) ?? {};
+    const { replica, featureLevel } = modules.own();
+    const { pollIntervalMs = 0 } = replica?.peers.find(({ nodeId }) => nodeId === id) ?? {};
     const options = { deadlineMs: pollIntervalMs > SLOW_PEER_DEADLINE_MS ? SLOW_PEER_DEADLINE_MS : PEER_DEADLINE_MS };
     const { clusterId, member, backup } = await callUnary(modules.client(id), 'getMemberStatus', { brief }, options);
     if (clusterId !== modules.clusterId) return unreachable('belongs to another cluster');
-    return member === null ? unreachable('unreachable') : { id, member, backup };
+    if (member === null) return unreachable('unreachable');
+    // A member of 0.1 can't read today's Paxos messages, so it never learns that it must stop, and reports no problem.
+    if (member.maxFeatureLevel < featureLevel) return unreachable(`runs ${member.version}: upgrade it`);
+    return { id, member, backup };
   } catch (error) {
     return unreachable(whyUnreachable(error));
   }

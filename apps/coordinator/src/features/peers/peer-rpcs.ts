@@ -171,7 +171,7 @@ function checkVersion({ header: { from, formatVersion } }: Message, logger: Logg
   if (formatVersion === MESSAGE_FORMAT_VERSION) return;
   logger.error(
     { peer: from, formatVersion, expected: MESSAGE_FORMAT_VERSION },
-    `${from} runs a version of synod that can't vote together with this one: stop all coordinators, then start them all with one version`,
+    `${from} runs a version of synod that can't vote together with this one: upgrade the older of the two`,
   );
 }
 
