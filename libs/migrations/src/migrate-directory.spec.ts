@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lockDirectory } from '@synod/storage';
 import { readCheckpointFile } from '@synod/storage/internals';
@@ -103,9 +103,17 @@ test('a history that a later version has run without does not count as complete 
   expect(await contentsOf(directory)).toMatchObject({ jobCount: 40, extent: { throughSlot: 0 } });
 });
 
-test('a damaged history is kept under another name, and the rest is converted', async () => {
+/** The size of the two meta pages with which an LMDB file starts. */
+const META_BYTES = 2 * 4096;
+
+test.each([
+  ['is garbage', (bytes: Buffer) => bytes.fill('garbage')],
+  ['is garbage after its meta pages', (bytes: Buffer) => bytes.fill('garbage', META_BYTES)],
+  ['has lost its second half', (bytes: Buffer) => bytes.subarray(0, bytes.length / 2)],
+])('a history that %s is kept under another name, and the rest is converted', async (_damage, damage) => {
   const directory = unpack(VERSION_0_1);
-  writeFileSync(join(directory, 'history/data.mdb'), Buffer.alloc(100_000, 'garbage'));
+  const file = join(directory, 'history/data.mdb');
+  writeFileSync(file, damage(readFileSync(file)));
   await migrate(directory);
   expect(readdirSync(join(directory, 'history'))).toEqual(['data.mdb.damaged']);
   expect((await contentsOf(directory)).checkpoint?.stateHash).toBe(STATE_HASH);
