@@ -215,3 +215,15 @@ describe('copies', () => {
     expect(history.missing).toBeUndefined();
   });
 });
+
+withMount('the first start after an upgrade succeeds on a full disk, by deleting the ballast', async () => {
+  const volume = mount('c1', 64);
+  const first = await site.start('c1');
+  await submit(first);
+  await first.app.stop();
+  // Earlier versions don't write this file.
+  rmSync(join(volume.path, 'has-served'));
+  volume.leaveFree(0);
+  await start('c1');
+  expect(readdirSync(volume.path)).not.toContain('ballast');
+});

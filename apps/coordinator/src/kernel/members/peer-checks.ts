@@ -10,7 +10,7 @@ import type { MemberSet } from '@synod/consensus';
 import { decodeStateRecord } from '@synod/contracts';
 import { MEMBERS_KEY_PREFIX, membersOfPage } from '@synod/jobs';
 import type { RpcSecurity } from '@synod/rpc';
-import { readCheckpointRecord, readIdentityFile } from '@synod/storage';
+import { diskHealth, readCheckpointRecord, readIdentityFile } from '@synod/storage';
 import { EXIT_STATUS } from '../death.js';
 import type { LevelGate } from '../leadership/level-gate.js';
 import type { Die } from '../replica/replica-host.js';
@@ -61,8 +61,12 @@ export async function checkPeersAtStart(options: StartCheckOptions): Promise<voi
   throw new OutdatedPeers({ code: 'outdatedPeers' }, `${why}. This start has changed nothing in ${directory}`);
 }
 
-/** Returns the members as of the last checkpoint, or undefined if they had never changed by then. */
+/**
+ * Returns the members as of the last checkpoint, or undefined if they had never changed by then. Also returns undefined
+ * on a full disk, which has no room for the lock files that reading a checkpoint needs.
+ */
 async function checkpointedMembers(directory: string): Promise<MemberSet | undefined> {
+  if ((await diskHealth(directory)).level === 'full') return undefined;
   const record = await readCheckpointRecord(directory, MEMBERS_KEY_PREFIX);
   return record && membersOfPage(decodeStateRecord(record).value);
 }
