@@ -116,8 +116,15 @@ export const REQUEST_ERRORS = {
     status: 'FAILED_PRECONDITION',
     retry: 'no',
     meaning:
-      "The client doesn't know a field that its edit would remove, or can't read a payload or result that is in the value store. A worker is too old to open a session.",
+      "The client doesn't know a field that its edit would remove, or can't read a payload or result that is in the value store.",
     action: 'Upgrade the client. Your own gRPC client can [name the fields that it knows](protocol.md#clients).',
+  },
+  WORKER_TOO_OLD: {
+    // The workers that get this error would retry after FAILED_PRECONDITION forever, and print nothing.
+    status: 'INVALID_ARGUMENT',
+    retry: 'no',
+    meaning: 'The worker or agent is from a release that would misread the jobs of this cluster.',
+    action: 'Upgrade it to 0.8 or later.',
   },
   FEATURE_LEVEL_TOO_LOW: {
     status: 'FAILED_PRECONDITION',

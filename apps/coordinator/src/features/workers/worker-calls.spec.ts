@@ -26,9 +26,14 @@ describe('the Hello of a worker', () => {
     checkHello('w1', { metadata } as CallContext, { clusterId: 'k1' } as AgentSessionModules);
   };
 
-  it.each(['0.4.0', '0.6.1'])('a worker or an agent of version %s is told to upgrade', (version) => {
-    expect(helloFrom(`synod-js/${version} grpc-node-js/1.14.0`)).toThrow('upgrade it to 0.8 or later');
-  });
+  it.each(['0.4.0', '0.6.1'])(
+    'a worker or an agent of version %s is told to upgrade, with a status that it takes as final',
+    (version) => {
+      const hello = helloFrom(`synod-js/${version} grpc-node-js/1.14.0`);
+      expect(hello).toThrow('upgrade it to 0.8 or later');
+      expect(hello).toThrow(expect.objectContaining({ status: 'INVALID_ARGUMENT', reason: 'WORKER_TOO_OLD' }) as Error);
+    },
+  );
 
   it.each(['synod-js/0.8.0 grpc-node-js/1.14.0', 'synod-js/0.40.0', 'grpc-node-js/1.14.0', 'my-worker/0.5.0'])(
     'a worker with the user agent %s may open a session',

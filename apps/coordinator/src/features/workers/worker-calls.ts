@@ -87,7 +87,7 @@ function boundTo(token: TokenRecord, command: Command): Command {
 export function checkHello(workerId: string, call: CallContext, cluster: AgentSessionModules): void {
   checkWorkerName(workerId, call);
   if (call.metadata.get('user-agent').some((agent) => UNSUPPORTED_USER_AGENT.test(agent.toString()))) {
-    throw apiError('CLIENT_TOO_OLD', `Worker ${workerId} is too old for this cluster: upgrade it to 0.8 or later.`);
+    throw apiError('WORKER_TOO_OLD', `Worker ${workerId} is too old for this cluster: upgrade it to 0.8 or later.`);
   }
   const prefix = podNamePrefix(cluster.firstClusterId ?? cluster.clusterId);
   if (callerOf(call)?.pod !== undefined || !workerId.startsWith(prefix)) return;
