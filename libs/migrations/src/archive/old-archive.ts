@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkLmdbFile, diskHealth } from '@synod/storage';
+import { diskHealth } from '@synod/storage';
 import { openEmbeddedTaskStore } from '@synod/task-store';
 import type { PruneOptions, TaskStore } from '@synod/task-store';
+import { checkOldLmdbFile } from '../lmdb-check.js';
 
 interface Positions {
   readonly stdout: number;
@@ -85,7 +86,7 @@ export class OldArchive {
 /** Opens the old archive in the folder `logs` of a data directory, if there is one. */
 export async function openOldArchive(directory: string): Promise<OldArchive | undefined> {
   if (!existsSync(join(directory, 'data.mdb'))) return undefined;
-  checkLmdbFile(directory);
+  checkOldLmdbFile(directory);
   return new OldArchive(await openEmbeddedTaskStore({ directory }), {
     isDiskLow: async () => !(await diskHealth(directory)).happy,
     remove: async () => {

@@ -1,7 +1,7 @@
-import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { JobRecord } from '@synod/jobs';
-import { isWellFormed, openEnvironment } from '@synod/storage/internals';
+import { openEnvironment } from '@synod/storage/internals';
+import { checkOldLmdbFile } from '../lmdb-check.js';
 import { decodeJobRecord } from './job-record.js';
 
 // Reads finished jobs that Synod 0.1 stored. That version kept one record per job, in an LMDB database in `history/`.
@@ -16,9 +16,7 @@ const MAX_PORTION_BYTES = 4 * 2 ** 20;
 
 /** Yields the jobs in batches, in the order in which they finished. Damaged records are skipped. */
 export async function* readFinishedRecords(path: string, atOnce: number): AsyncGenerator<readonly JobRecord[]> {
-  const file = join(path, 'data.mdb');
-  // LMDB would crash the process on a malformed page.
-  if (!isWellFormed(file, 'writing')) throw new Error(`${file} is damaged`);
+  checkOldLmdbFile(path);
   const treeNames = ['records', 'byFinish'] as const;
   const environment = openEnvironment({ path, treeNames, mapSizeBytes: 2 ** 30 });
   const { records, byFinish } = environment.trees;
