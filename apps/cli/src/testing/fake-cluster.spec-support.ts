@@ -294,7 +294,7 @@ export class FakeCluster {
       getRecentRuns: unimplemented,
       setWorkdays: unimplemented,
       getWorkdays: unimplemented,
-      listWorkdays: unimplemented,
+      listWorkdays: unary(() => ({ workdays: [] })),
       deleteWorkdays: unimplemented,
       listSchedules: unary(async () => ({ schedules: this.schedules })),
     });

@@ -4,7 +4,12 @@ import type { services, WireNotificationInput } from '@synod/wire';
 
 const bulk = () =>
   unary(async () => ({
-    result: { jobIds: ['j1'], skipped: [{ jobId: 'j2', reason: 'its state is running' }], more: true },
+    result: {
+      jobIds: ['j1'],
+      skipped: [{ jobId: 'j2', reason: 'its state is running' }],
+      more: true,
+      nextCursor: 'c1',
+    },
   }));
 const point = { startMs: 1_700_000_000_000, succeeded: 7, failed: 2, wait: { p50Ms: 5, p95Ms: 1_500 } };
 

@@ -35,6 +35,7 @@ describe('fatal exit of a coordinator', () => {
     expect(EXIT_STATUS).toEqual({
       removed: 0,
       fileLost: 1,
+      outdatedPeers: 2,
       logLost: 3,
       storageIdRefused: 3,
       oldCopy: 3,

@@ -1,3 +1,4 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import { readiness } from '../../api/http/health.js';
 import type { OwnStatus } from '../member-status.js';
 import { rejectionReason } from './turn-away.js';
@@ -14,7 +15,8 @@ it.each([
 ])('whether a member %s refuses requests and reports that it is not ready', (_which, self, progress, why) => {
   expect(rejectionReason(self, () => ({ ...CURRENT, ...progress }))).toBe(why);
   const set = { members: self === undefined ? [] : [{ nodeId: 'c4', ...self }] };
-  const own = () => ({ disk: 'ok', degraded: [], replica: { ...CURRENT, ...progress, set } }) as unknown as OwnStatus;
+  const replica = { ...CURRENT, ...progress, set };
+  const own = () => ({ disk: 'ok', degraded: [], featureLevel: MIN_SERVING_LEVEL, replica }) as unknown as OwnStatus;
   const startup = { update: () => undefined, awaitedSlot: undefined };
   const { checks } = readiness({ own, startup, coordinatorId: 'c4', stopping: () => false, whyNoLeader: () => '' });
   expect(checks.find(({ name }) => name === 'state')?.ok).toBe(why === undefined);
