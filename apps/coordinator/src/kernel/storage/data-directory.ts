@@ -10,6 +10,7 @@ import {
   isFormatted,
   openCheckpointStore,
   openLogStore,
+  readIdentityFile,
   releaseBallastIfFull,
   requireRoom,
   SnapshotDirectory,
@@ -100,6 +101,9 @@ export async function openDurable(
   modules: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
 ): Promise<Durable> {
   const { clock, timers, logger } = modules;
+  // A start with wrong options must not convert the directory, because its release could then no longer open it.
+  const storedIdentity = options.log?.identity ?? (await readIdentityFile(logOf(options.directory)));
+  if (storedIdentity !== undefined) checkIdentity(storedIdentity, options);
   await migrateDirectory(options.directory, { toBlocks, withoutLog: options.log !== undefined, logger });
   await mkdir(options.directory, { recursive: true });
   const alone = [{ id: options.id, address: options.address }];

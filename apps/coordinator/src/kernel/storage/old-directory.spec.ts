@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decodeCommands, decodeStateRecord } from '@synod/contracts';
@@ -112,4 +112,20 @@ describe('a data directory of version 0.1', () => {
     ]);
     expect(state.workers()).toMatchObject([{ workerId: 'w1', scheduling: 'draining', activeAttempts: 1 }]);
   });
+});
+
+it("a start under another member's id is refused before the old directory is converted", async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'synod-old-'));
+  try {
+    writeOldDirectory(directory);
+    const filesBefore = readdirSync(directory, { recursive: true });
+    const opening = openDurable(
+      { directory, id: 'c2', address: '127.0.0.1:17401', clusterName: 'nights', initialMembers: undefined },
+      { clock: systemClock, timers: systemTimers, logger: quiet },
+    );
+    await expect(opening).rejects.toMatchObject({ facts: { option: 'id' } });
+    expect(readdirSync(directory, { recursive: true })).toEqual(filesBefore);
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
 });
