@@ -720,7 +720,7 @@ it('a worker that gets a job from a cluster before version 0.8 says goodbye and 
   expect(handler).not.toHaveBeenCalled();
   expect(bench.reports).toEqual([]);
   expect(emitWarning.mock.calls).toEqual([
-    [expect.stringContaining('upgrade it'), { type: 'SynodWarning', code: 'SYNOD_CLUSTER_TOO_OLD' }],
+    [expect.stringContaining('upgrade it'), { type: 'SynodWarning', code: 'SYNOD_WORKER_STOPPED' }],
   ]);
 });
 

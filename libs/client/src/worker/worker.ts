@@ -14,6 +14,7 @@ import { systemTime } from '../system-time.js';
 import type { KeepPolicy } from '../generated/input-types.js';
 import type { Resources } from '../types.js';
 import { refusedValue } from '../values/text-of.js';
+import { warnOnce } from '../warnings.js';
 import { AttemptEvents, type WorkerEvents } from './core/attempt-events.js';
 import { runOutsideAttempts } from './core/attempt-scope.js';
 import { logOutputOf, type LogOutput } from './core/log-output.js';
@@ -92,6 +93,7 @@ export class SynodWorker {
   private readonly events = new AttemptEvents(systemTime);
   private readonly hooks: ProcessHooks;
   private readonly session: Session;
+  private wasAccepted = false;
   private isStopping = false;
   private resolveStopped: () => void = () => undefined;
   private rejectStopped: (error: unknown) => void = () => undefined;
@@ -127,7 +129,10 @@ export class SynodWorker {
     this.session = new Session(sessionOptions, {
       events: this.events,
       createSafeguards: (session) => workerSafeguards(session, maxBlockedMs, options.disableSafeguards),
-      onAccepted: () => this.resolveStarted(),
+      onAccepted: () => {
+        this.wasAccepted = true;
+        this.resolveStarted();
+      },
       onDisconnected: (error) => callGuarded('onDisconnected', () => options.onDisconnected?.(error)),
       onStopped: (error) => void this.finish(error),
     });
@@ -218,6 +223,10 @@ export class SynodWorker {
   private async finish(error: unknown): Promise<void> {
     this.isStopping = true;
     this.credentials.release();
+    if (this.wasAccepted && error instanceof Error) {
+      // `start` has resolved, so a program that doesn't await `stopped` would otherwise end without a message.
+      warnOnce('SYNOD_WORKER_STOPPED', this.workerId, `Worker ${this.workerId} has stopped: ${error.message}`);
+    }
     await this.hooks.stop();
     this.rejectStarted(error ?? clientError('closed', 'the worker was stopped before a coordinator accepted it'));
     if (error === undefined) this.resolveStopped();

@@ -31,7 +31,6 @@ import { clusterTooOld, toClientError } from '../../connection/faults.js';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { realTimers } from '../../real-time/timers.js';
 import { systemTime } from '../../system-time.js';
-import { warnOnce } from '../../warnings.js';
 import type { KeepPolicy } from '../../generated/input-types.js';
 import type { Resources } from '../../types.js';
 import { withoutUnset } from '../../values/plain.js';
@@ -414,14 +413,7 @@ export class Session {
 
   /** Says goodbye before it stops the worker, so that the cluster knows that the assignments never started. */
   private leaveOldCluster(): void {
-    const error = clusterTooOld('failedPrecondition');
-    // `start` has resolved by now, so a program that doesn't await `stopped` would end without a word.
-    warnOnce(
-      'SYNOD_CLUSTER_TOO_OLD',
-      this.options.workerId,
-      `Worker ${this.options.workerId} stops, because ${error.message}.`,
-    );
-    const finish = () => this.finish(error);
+    const finish = () => this.finish(clusterTooOld('failedPrecondition'));
     if (this.runner.isEmpty) void this.stream.goodbye().then(finish);
     else finish();
   }
