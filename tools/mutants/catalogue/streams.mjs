@@ -4,26 +4,12 @@ import { tests, testsNamed } from '../places.mjs';
 
 const SHARED_STREAM = 'libs/client/src/submit/shared-stream.ts';
 
-const JOIN_COMMANDS = 'apps/coordinator/src/kernel/commands/join-commands.ts';
-
-const IN_GATEWAY = {
-  dies: [tests('apps/coordinator', 'join-commands.spec')],
-  quiet: [testsNamed('apps/coordinator', 'gives each joined submission its own outcome', 'join-commands.spec')],
-};
-
 const IN_CLIENT = {
   dies: [tests('libs/client', 'single-jobs.spec')],
   quiet: [testsNamed('libs/client', 'keep their own keys', 'single-jobs.spec')],
 };
 
 export const STREAM_MUTANTS = [
-  mutant({
-    id: 'p22-commands-joined-too-early',
-    title: 'submissions are joined below their feature level, so an older coordinator stops at the entry',
-    quietBecause: 'the cluster is at the newest level',
-    edits: [edit(JOIN_COMMANDS, 'featureLevel < JOINED_COMMANDS_LEVEL || ', '')],
-    ...IN_GATEWAY,
-  }),
   mutant({
     id: 'p9-cut-stream-counts-as-refusal',
     title: 'a job on a stream that is cut off is reported as not taken, so its caller submits it again',
