@@ -2,15 +2,25 @@
 // under load, and stores it as e2e/src/upgrades/stored/clusters/NAME.tar.gz. `--pin` holds the cluster at a feature
 // level, and `--young` kills it before its first checkpoint.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildSync } from 'esbuild';
 import { findPython } from './fetch/python.mjs';
 import { ROOT } from './lib/workspace.mjs';
 
 const RECORDER = join(ROOT, 'dist/store-cluster/main.cjs');
-/** With a network and a host name of its own, the cluster stores nothing about this machine. */
-const NAMESPACES = ['--map-root-user', '--net', '--uts', 'sh', '-ec', 'ip link set lo up; hostname stored; exec "$@"', '-'];
+/**
+ * With its own network, host name and boot id, the cluster stores nothing about this machine. So the tests open it as
+ * after a reboot, here as on any other machine.
+ */
+const NAMESPACES = ['--map-root-user', '--net', '--uts', '--mount'];
+const SETUP = `
+  ip link set lo up
+  hostname stored
+  cat /proc/sys/kernel/random/uuid > "$0"
+  mount --bind "$0" /proc/sys/kernel/random/boot_id
+  exec "$@"
+`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -19,7 +29,9 @@ const { values, positionals } = parseArgs({
 if (positionals.length !== 2) throw new Error('usage: store-cluster.mjs NAME COMMIT [--pin LEVEL | --young]');
 const [name, commit] = positionals;
 
-const apps = execFileSync(process.execPath, [join(ROOT, 'tools/fetch/earlier.mjs'), commit], { encoding: 'utf8' }).trim();
+const apps = execFileSync(process.execPath, [join(ROOT, 'tools/fetch/earlier.mjs'), commit], {
+  encoding: 'utf8',
+}).trim();
 const { path: python, reason } = findPython();
 if (python === undefined) throw new Error(reason);
 
@@ -32,5 +44,7 @@ buildSync({
   logLevel: 'error',
 });
 const request = JSON.stringify({ name, commit, apps, python, pinnedLevel: values.pin, isYoung: values.young });
-const { status } = spawnSync('unshare', [...NAMESPACES, process.execPath, RECORDER, request], { stdio: 'inherit' });
+const bootIdFile = join(dirname(RECORDER), `${name}.boot-id`);
+const command = ['sh', '-ec', SETUP, bootIdFile, process.execPath, RECORDER, request];
+const { status } = spawnSync('unshare', [...NAMESPACES, ...command], { stdio: 'inherit' });
 process.exitCode = status ?? 1;

@@ -40,7 +40,12 @@ export function earlierBullmq(apps: string): typeof Backend & typeof Bullmq {
  * Restarts a coordinator on its data directory, with the programs in the folder `apps`, or with this repository's build
  * if `apps` is undefined. Resolves when the coordinator has caught up.
  */
-export async function restartCoordinator(cluster: LocalCluster, id: string, apps: string | undefined, flags: readonly string[] = []): Promise<void> {
+export async function restartCoordinator(
+  cluster: LocalCluster,
+  id: string,
+  apps: string | undefined,
+  flags: readonly string[] = [],
+): Promise<void> {
   await stopCleanly(cluster, id);
   cluster.apps = apps;
   await cluster.startCoordinator(id, flags);

@@ -2,7 +2,16 @@ import { useSynod } from '@synod/client/bullmq';
 import * as currentBullmq from 'bullmq';
 import { earlierBullmq } from '../harness/earlier.js';
 import { untilPasses, type LocalCluster } from '../index.js';
-import { Application, EACH_SECOND, flowOf, storeUnfinished, sum, untilCounts, WITH_IDS, YEARLY } from './bullmq-application.js';
+import {
+  Application,
+  EACH_SECOND,
+  flowOf,
+  storeUnfinished,
+  sum,
+  untilCounts,
+  WITH_IDS,
+  YEARLY,
+} from './bullmq-application.js';
 
 /**
  * Points the released and the current backend at the cluster, and lets the released one store unfinished jobs, flows and

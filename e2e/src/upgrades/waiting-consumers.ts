@@ -49,13 +49,15 @@ export class WaitingConsumers {
 
   private async withWorker(action: () => Promise<unknown>): Promise<void> {
     const { cluster, library } = this;
-    const consumer = library.defineHandler<string>('consumer').handler(async ({ payload: uniqueKey, receive, step, sleep }) => {
-      const [message] = await receive('next');
-      await step('book', () => {
-        this.booked.set(uniqueKey, [...(this.booked.get(uniqueKey) ?? []), message?.data]);
+    const consumer = library
+      .defineHandler<string>('consumer')
+      .handler(async ({ payload: uniqueKey, receive, step, sleep }) => {
+        const [message] = await receive('next');
+        await step('book', () => {
+          this.booked.set(uniqueKey, [...(this.booked.get(uniqueKey) ?? []), message?.data]);
+        });
+        if (message?.data === 1) await sleep('rest', DAY_MS);
       });
-      if (message?.data === 1) await sleep('rest', DAY_MS);
-    });
     await withWorker({ cluster, library }, [consumer], action);
   }
 }

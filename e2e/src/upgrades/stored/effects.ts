@@ -18,13 +18,16 @@ export function effectsOf(cluster: LocalCluster): string[] {
   return readFileSync(join(cluster.directory, 'effects'), 'utf8').trimEnd().split('\n');
 }
 
-/** Waits for these commands, and returns how each has ended and how often it has run. */
+/** Waits for a command, and returns how it has ended and how often it has run. */
+export async function commandOutcome(cluster: LocalCluster, jobId: string): Promise<object> {
+  const { state, attempts } = await cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS });
+  const stdout = new TextDecoder().decode(attempts.at(-1)?.stdoutTail);
+  return { state, stdout, runs: effectsOf(cluster).filter((line) => line === jobId).length };
+}
+
+/** Returns the outcome of each of these commands, with its job's id. */
 export async function commandOutcomes(cluster: LocalCluster, jobIds: readonly string[]): Promise<object[]> {
   const outcomes: object[] = [];
-  for (const jobId of jobIds) {
-    const { state, attempts } = await cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS });
-    const stdout = new TextDecoder().decode(attempts.at(-1)?.stdoutTail);
-    outcomes.push({ jobId, state, stdout, runs: effectsOf(cluster).filter((line) => line === jobId).length });
-  }
+  for (const jobId of jobIds) outcomes.push({ jobId, ...(await commandOutcome(cluster, jobId)) });
   return outcomes;
 }

@@ -38,8 +38,8 @@ const KEPT_SLOTS = 100;
 const FIRST_LEVEL_WITH_BACKUPS = 9;
 /** Queues whose jobs change by themselves. */
 const BUSY_QUEUES = ['load', 'schedulers'];
-/** The ballast only reserves space, and the guard's log names this machine's paths. */
-const NOT_STORED = ['ballast', 'ballast.new', 'guard.log', '*.sock'];
+/** The ballast only reserves space. The guard's log and leases name this machine's paths, and no later guard reads them. */
+const NOT_STORED = ['ballast', 'ballast.new', 'guard.log', 'leases.*', '*.sock'];
 
 async function record(request: Request): Promise<void> {
   const installation = await install(request);
@@ -125,7 +125,8 @@ async function storeWorkloads(installation: Installation, level: number, { isYou
   const stored: ByWorkload = {};
   const firstSlot = await appliedSlotOf(installation.cluster);
   for (const name of Object.keys(WORKLOADS) as WorkloadName[]) {
-    if (WORKLOADS[name].sinceLevel <= level) stored[name] = await WORKLOADS[name].store(installation);
+    const { sinceLevel, throughLevel = Infinity } = WORKLOADS[name];
+    if (sinceLevel <= level && level <= throughLevel) stored[name] = await WORKLOADS[name].store(installation);
   }
   await writeThrough(installation.cluster, firstSlot + KEPT_SLOTS);
   return stored;
@@ -155,7 +156,8 @@ async function readAll(cluster: LocalCluster): Promise<Pick<Recording, 'reads' |
     if (BUSY_QUEUES.includes(queue)) continue;
     paths.add(`/v1/jobs/${jobId}`);
     if (queue !== 'default') paths.add(`/v1/jobs?queue=${queue}`);
-    if (queue === 'output') outputPaths.push(`/v1/jobs/${jobId}/logs?stream=stdout`, `/v1/jobs/${jobId}/logs?stream=stderr`);
+    if (queue === 'output')
+      outputPaths.push(`/v1/jobs/${jobId}/logs?stream=stdout`, `/v1/jobs/${jobId}/logs?stream=stderr`);
   }
   for (const { queue } of await cluster.client.queues.list()) {
     if (![...BUSY_QUEUES, 'default'].includes(queue)) paths.add(`/v1/queues/${queue}`);
@@ -194,7 +196,8 @@ function save({ directory }: LocalCluster, archive: string, recording: Recording
   writeFileSync(join(directory, 'recording.json'), JSON.stringify(recording, undefined, 2));
   tar(directory, ['--append', 'recording.json']);
   const bytes = readFileSync(archive);
-  for (const path of [ROOT, `${homedir()}/`]) assert(!bytes.includes(path), `the cluster has stored the path ${path}`);
+  for (const path of [ROOT, directory, `${homedir()}/`])
+    assert(!bytes.includes(path), `the cluster has stored the path ${path}`);
   const compressed = gzipSync(bytes, { level: 9 });
   writeFileSync(join(CLUSTERS, `${name}.tar.gz`), compressed);
   process.stdout.write(`${name}: ${String(compressed.length)} bytes, replays ${JSON.stringify(recording.replays)}\n`);

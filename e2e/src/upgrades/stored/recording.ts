@@ -36,7 +36,11 @@ export interface Recording {
 export const UNREPORTED_OUTPUT = 'unreported 42';
 
 /** The options that a stored cluster has in every version. */
-export const STORED_OPTIONS: ClusterOptions = { coordinators: 3, agents: 1, coordinatorArgs: ['--keep-logs-mib', '64'] };
+export const STORED_OPTIONS: ClusterOptions = {
+  coordinators: 3,
+  agents: 1,
+  coordinatorArgs: ['--keep-logs-mib', '64'],
+};
 
 /** Returns a command prefix with the variables of a stored cluster's processes. More variables may follow it. */
 export function withVariables({ directory }: LocalCluster): string[] {

@@ -8,6 +8,9 @@ from celery import Celery
 
 DAY_SECONDS = 86_400
 
+# A retry is stored with its traceback, which would name this machine's paths.
+sys.tracebacklimit = 0
+
 app = Celery(broker="synod://")
 app.conf.broker_transport = "synod.celery:Transport"
 

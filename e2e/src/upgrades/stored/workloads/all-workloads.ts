@@ -5,11 +5,13 @@ import { sleepingOrder, sleepingTrips, unreadMessages, waitingRace } from './dur
 import { history } from './history.js';
 import { largeValues } from './large-values.js';
 import { limitKeys } from './limit-keys.js';
+import { retiredJobs } from './retired-jobs.js';
 import { workflows } from './workflows.js';
 import type { Installation, Workload } from './workload.js';
 
 /** Stored clusters name their workloads, and their jobs run these handlers. So add workloads, and change none. */
 export const WORKLOADS = {
+  retiredJobs,
   commands,
   history,
   workflows,

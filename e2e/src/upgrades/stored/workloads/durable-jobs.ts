@@ -50,13 +50,17 @@ export const sleepingTrips: Workload<{ cancelled: string; woken: string }> = {
   finish(installation, { cancelled, woken }) {
     const { client } = installation.cluster;
     const steps: string[] = [];
-    return withWorker(installation, [installation.library.defineHandler('trip').handler(trip(steps, true))], async () => {
-      await client.cancel(cancelled);
-      const { cleanUp } = await client.wait(cancelled);
-      await client.retry(woken);
-      const { state } = await client.wait(woken);
-      return { cleanUp: cleanUp?.state, state, steps };
-    });
+    return withWorker(
+      installation,
+      [installation.library.defineHandler('trip').handler(trip(steps, true))],
+      async () => {
+        await client.cancel(cancelled);
+        const { cleanUp } = await client.wait(cancelled);
+        await client.retry(woken);
+        const { state } = await client.wait(woken);
+        return { cleanUp: cleanUp?.state, state, steps };
+      },
+    );
   },
 };
 

@@ -3,7 +3,7 @@ import type { Installation, Workload } from './workload.js';
 
 const FINISHED_JOBS = 40;
 
-/** Handlers' jobs that have moved to the history. One of them is brought back from there. */
+/** Finished handlers' jobs, which are in the history from version 0.2 on. One of them is retried. */
 export const history: Workload<string> = {
   sinceLevel: 1,
 

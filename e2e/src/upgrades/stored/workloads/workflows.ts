@@ -1,6 +1,6 @@
 import type { JobSpec } from '@synod/client';
 import { until } from '../../../harness/until.js';
-import { command, commandOutcomes } from '../effects.js';
+import { command, commandOutcome } from '../effects.js';
 import type { Workload } from './workload.js';
 
 const QUEUE = 'later-steps';
@@ -46,10 +46,12 @@ export const workflows: Workload<{ workflow: string; array: string }> = {
     const { client } = cluster;
     await client.queues.resume(QUEUE);
     const states = [(await client.wait(workflow)).state, (await client.wait(array)).state];
-    const children: string[] = [];
-    for (const name of [...['list', 'each.0', 'each.1', 'last'].map((step) => `${workflow}.${step}`), `${array}.2`]) {
-      children.push((await client.get(name)).jobId);
+    const steps = ['list', 'each.0', 'each.1', 'last'].map((step) => `${workflow}.${step}`);
+    const commands: Record<string, object> = {};
+    for (const name of [...steps, `${array}.2`]) {
+      // Some of these jobs are created only now, so their ids differ from run to run.
+      commands[name] = await commandOutcome(cluster, (await client.get(name)).jobId);
     }
-    return { states, commands: await commandOutcomes(cluster, children) };
+    return { states, commands };
   },
 };

@@ -20,6 +20,8 @@ export interface Installation {
 export interface Workload<Stored = unknown> {
   /** The lowest feature level that has what the workload uses. */
   readonly sinceLevel: number;
+  /** The highest feature level that needs the workload. Default: no limit. */
+  readonly throughLevel?: number;
   /** Leaves unfinished jobs that don't change by themselves. Returns what `finish` needs to know, as JSON data. */
   store(installation: Installation): Promise<Stored>;
   /** Lets the jobs finish. Returns their outcome as JSON data that is the same in every run. */
