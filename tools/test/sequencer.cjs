@@ -38,6 +38,8 @@ const LONGEST = [
   'e2e/src/upgrades/pods-from-level-18.release.spec.ts',
   'e2e/src/upgrades/stored/opening.spec.ts',
   'e2e/src/upgrades/stored/conversions.spec.ts',
+  'e2e/src/upgrades/stored/conversions.release.spec.ts',
+  'e2e/src/upgrades/stored/backups.spec.ts',
   'e2e/src/recovery/each-file-removed.release.spec.ts',
   'e2e/src/recovery/removed-files.release.spec.ts',
 ].map((name) => join(__dirname, '../..', name));

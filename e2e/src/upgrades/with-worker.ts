@@ -27,7 +27,7 @@ export async function submitUntilWaiting(
   { client }: LocalCluster,
   handler: string,
   reason: string,
-  options: Partial<Client.JobSpec> = {},
+  options: Pick<Client.JobSpec, 'cleanUpTimeoutMs'> = {},
 ): Promise<string> {
   const { jobId } = await client.submit({ handler: { handler }, lostAfterMs: HANG_LIMIT_MS, ...options });
   await until(`${handler} to wait`, async () => (await client.get(jobId)).waitReason === reason || undefined);

@@ -1,44 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { StoredCluster } from './stored-cluster.spec-support.js';
+import { testConversions } from './conversions.spec-support.js';
 
-/** The clusters whose directories are in old formats. */
-const CONVERTED = ['0.1', '0.2', '0.2-level-12', '0.3', '0.8-pinned-13'];
-const KILL_AT_RENAME = join(__dirname, 'kill-at-rename.cjs');
-/** A start that renames more files than half of this has given a file a new name each time, and would never finish. */
-const MAX_KILLS = 60;
-
-let stored: StoredCluster;
-
-afterEach(() => stored.stop());
-
-it.each(CONVERTED)('the cluster %s opens whole after kills before and after each rename of its conversion', async (name) => {
-  stored = await StoredCluster.unpack(name);
-  stored.preloads = [KILL_AT_RENAME];
-  const { cluster } = stored;
-  const kills = await Promise.all(cluster.coordinatorIds().map((id) => killAtEachRename(id)));
-  for (const [index, id] of cluster.coordinatorIds().entries()) {
-    const segments = join(cluster.dataOf(id), 'log', 'segments');
-    expect(kills[index]).toEqual(expect.arrayContaining([`before ${segments}`, `after ${segments}`]));
-  }
-
-  stored.preloads = [];
-  await stored.expectToOpenWhole();
-});
-
-/** Starts a member again and again, until a start has no rename left to die at. Returns the moments of the kills. */
-async function killAtEachRename(id: string): Promise<string[]> {
-  const { cluster } = stored;
-  const killsFile = `${cluster.dataOf(id)}.kills`;
-  writeFileSync(killsFile, '');
-  for (let kills = 0; kills < MAX_KILLS; kills++) {
-    try {
-      await (await cluster.startCoordinator(id)).end('SIGKILL');
-      return readFileSync(killsFile, 'utf8').trimEnd().split('\n');
-    } catch (error) {
-      const member = cluster.process(id);
-      if (member.isRunning || (await member.exited).signal !== 'SIGKILL') throw error;
-    }
-  }
-  throw new Error(`${id} still renames files after these kills:\n${readFileSync(killsFile, 'utf8')}`);
-}
+// Version 0.1 needs every conversion, and the pinned 0.8 is the last writer of the log in LMDB.
+testConversions(['0.1', '0.8-pinned-13']);

@@ -8,18 +8,26 @@ import '../../harness/shifted-clock.cjs';
 import { featureLevels } from '../../harness/earlier.js';
 import { LocalCluster, ROOT, untilPasses } from '../../index.js';
 import { findPython } from '../../worker-conformance/commands.js';
+import { corrected } from './corrections.spec-support.js';
 import { commandOutcomes } from './effects.js';
 import { CLUSTERS, read, STORED_OPTIONS, UNREPORTED_OUTPUT, withVariables } from './recording.js';
 import type { Reads, Recording } from './recording.js';
 import { finishWorkloads } from './workloads/all-workloads.js';
+import type { ByWorkload, WorkloadName } from './workloads/all-workloads.js';
 
 const SHIFTED_CLOCK = join(ROOT, 'e2e/src/harness/shifted-clock.cjs');
-/** Fields of the reads that grow with time. */
-const AGES = ['oldestReadyMs'];
+/** Fields that no release stores. They describe the moment of the read: the time, and which workers are free. */
+const MOMENTARY = ['oldestReadyMs', 'pendingReason'];
 
 export const CLUSTER_NAMES = readdirSync(CLUSTERS).map((file) => file.replace('.tar.gz', ''));
 
 const python = findPython();
+
+/** Sets the running clock of this process, and of those that it starts from now on. */
+export function setClock(nowMs: number): void {
+  delete process.env['SYNOD_TEST_CLOCK_OFFSET_MS'];
+  process.env['SYNOD_TEST_CLOCK_OFFSET_MS'] = String(nowMs - Date.now());
+}
 
 /** A stored cluster in a temporary directory, with today's programs and libraries. */
 export class StoredCluster {
@@ -44,9 +52,12 @@ export class StoredCluster {
     });
     execFileSync('tar', ['--no-same-owner', '-xzf', join(CLUSTERS, `${name}.tar.gz`)], { cwd: cluster.directory });
     const text = readFileSync(join(cluster.directory, 'recording.json'), 'utf8');
-    const recording = JSON.parse(text, (key, value: unknown) => (AGES.includes(key) ? undefined : value)) as Recording;
-    process.env['SYNOD_TEST_CLOCK_OFFSET_MS'] = String(recording.killedAtMs - Date.now());
-    const stored: StoredCluster = new StoredCluster(cluster, recording);
+    const recording = JSON.parse(text, (key, value: unknown) =>
+      MOMENTARY.includes(key) ? undefined : value,
+    ) as Recording;
+    setClock(recording.killedAtMs);
+    const reads = corrected(recording.reads, recording.featureLevel);
+    const stored: StoredCluster = new StoredCluster(cluster, { ...recording, reads });
     return stored;
   }
 
@@ -91,21 +102,27 @@ export class StoredCluster {
   /** Starts the agent on its stored directory, and checks that all work ends as it did on the release. */
   async expectJobsToFinishOnce(): Promise<void> {
     const { cluster } = this;
-    const { acknowledged, unreported, stored, outcomes } = this.recording;
+    const { acknowledged, unreported, stored } = this.recording;
     await cluster.startAgent('w1');
     expect(await commandOutcomes(cluster, [unreported, ...acknowledged])).toEqual([
       { jobId: unreported, state: 'succeeded', stdout: `${UNREPORTED_OUTPUT}\n`, runs: 1 },
       ...acknowledged.map((jobId) => ({ jobId, state: 'succeeded', stdout: '', runs: 1 })),
     ]);
+    await this.expectOutcomes(Object.keys(stored) as WorkloadName[]);
+  }
 
-    if (python === undefined && 'celery' in stored) throw new Error("Celery's stored tasks need Python");
+  /** Finishes these workloads, and checks that they end as they did on the release. */
+  async expectOutcomes(names: readonly WorkloadName[]): Promise<void> {
+    const { cluster, recording } = this;
+    const pick = (all: ByWorkload) => Object.fromEntries(names.map((name) => [name, all[name]]));
+    if (python === undefined && names.includes('celery')) throw new Error("Celery's stored tasks need Python");
     const installation = {
       cluster,
       library,
       bullmq: () => ({ ...bullmq, ...backend }),
       python: { path: python ?? '', folders: [] },
     };
-    expect(await finishWorkloads(installation, stored)).toEqual(outcomes);
+    expect(await finishWorkloads(installation, pick(recording.stored))).toEqual(pick(recording.outcomes));
   }
 }
 

@@ -5,7 +5,7 @@ import { DAY_MS, type Workload } from './workload.js';
 /** More than fits into a job's record, so that the output is archived. */
 const LONG_OUTPUT = 'seq 6000; echo warning >&2';
 
-interface Stored {
+export interface Stored {
   readonly held: readonly string[];
   readonly delayed: string;
   readonly failed: string;
