@@ -1,7 +1,5 @@
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { featureLevels } from '../harness/earlier.js';
+import { fileHashes } from '../harness/file-hashes.js';
 import { until } from '../index.js';
 import type { LocalCluster } from '../index.js';
 
@@ -30,12 +28,4 @@ export async function expectWholeCluster(cluster: LocalCluster, jobIds: readonly
   );
   expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
   for (const jobId of jobIds) expect(await cluster.client.get(jobId)).toMatchObject({ state: 'ready' });
-}
-
-/** Leaves out lock files, which every reader writes. */
-function fileHashes(directory: string): Record<string, string> {
-  const files = readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && !entry.name.startsWith('lock'))
-    .map((entry) => join(entry.parentPath, entry.name));
-  return Object.fromEntries(files.map((file) => [file, createHash('sha1').update(readFileSync(file)).digest('hex')]));
 }

@@ -1,8 +1,10 @@
 import * as currentLibrary from '@synod/client';
 import { earlierLibrary, KEEP_JOBS } from '../harness/earlier.js';
+import { fileHashes } from '../harness/file-hashes.js';
 import { LoadUnderTest } from '../harness/load-under-test.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import { LocalCluster, until } from '../index.js';
+import { expectCommandsToWork } from './command-line.spec-support.js';
 import { DurableOrders } from './durable-orders.js';
 import { LargeJobs } from './large-jobs.js';
 import { upgradeUnderLoad } from './rolling-upgrade.spec-support.js';
@@ -56,8 +58,13 @@ export function testUpgradeFrom({ released, level, beforeUpgrade, whileMixed }: 
     orders = new DurableOrders(cluster);
     sleeping = await leaveOrdersSleeping(orders, released);
     consumers = new WaitingConsumers(cluster, earlierLibrary(released));
-    consumerIds = { id: await consumers.leaveWaiting('by-id', 'id'), key: await consumers.leaveWaiting('by-key', 'key') };
+    consumerIds = {
+      id: await consumers.leaveWaiting('by-id', 'id'),
+      key: await consumers.leaveWaiting('by-key', 'key'),
+    };
     await beforeUpgrade?.(cluster);
+    // A user may upgrade the command line before the cluster.
+    await expectCommandsToWork(cluster, undefined);
 
     await until('the value store', async () => (await cluster.status()).valueStore?.available || undefined);
     await largeJobs.start();
@@ -68,6 +75,23 @@ export function testUpgradeFrom({ released, level, beforeUpgrade, whileMixed }: 
     const finishedDuring = await largeJobs.runDuring(upgradeUnderLoad(cluster, level, whileMixed));
     finishedLargeJobs = [finishedBefore, ...finishedDuring];
   });
+
+  it('the release refuses a directory at the new feature level, and leaves its data intact', async () => {
+    // Every start writes its restart number to the log, before it reads the feature level.
+    const besidesLog = () =>
+      Object.entries(fileHashes(cluster.dataOf('c1'))).filter(([file]) => !file.endsWith('.segment'));
+    await cluster.process('c1').end('SIGTERM');
+    const before = besidesLog();
+    cluster.apps = released;
+    await expect(cluster.startCoordinator('c1')).rejects.toThrow('run a newer version');
+    expect(besidesLog()).toEqual(before);
+
+    cluster.apps = undefined;
+    await cluster.startCoordinator('c1');
+    expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
+  });
+
+  it("the release's command line works with the upgraded cluster", () => expectCommandsToWork(cluster, released));
 
   it('results that were stored before and during the upgrade are whole', async () => {
     for (const jobId of finishedLargeJobs) expect(await largeJobs.outcome(jobId)).toEqual(RIGHT_AT_ONCE);

@@ -2,6 +2,7 @@ import { script } from '@synod/client';
 import type { JobSpec } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { featureLevels, restartAgent, restartCoordinator } from '../harness/earlier.js';
+import { guardPidOf } from '../harness/file-limits.js';
 import { LoadUnderTest, NO_VIOLATIONS } from '../harness/load-under-test.js';
 import { Gate, until, untilPasses } from '../index.js';
 import type { LocalCluster } from '../index.js';
@@ -20,6 +21,7 @@ export async function upgradeUnderLoad(
   whileMixed?: () => Promise<void>,
 ): Promise<void> {
   const released = cluster.apps;
+  const releasedGuard = guardPidOf(cluster, 'w1');
   const gate = new Gate(cluster.directory);
   const { jobId } = await cluster.client.submit(patient(gate.waitCommand));
   await until('the job to run', async () => (await cluster.client.get(jobId)).state === 'running' || undefined);
@@ -54,6 +56,8 @@ export async function upgradeUnderLoad(
   // The release's agent serves the new feature level too.
   await expectEqualStatesAfterAWorkflow(cluster, releasedLevel + 1);
   await restartAgent(cluster, 'w1', undefined);
+  await expectEqualStatesAfterAWorkflow(cluster, releasedLevel + 1);
+  expect(guardPidOf(cluster, 'w1')).toBe(releasedGuard);
   gate.open();
   expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded', attempts: [{ attempt: 1 }] });
   expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
