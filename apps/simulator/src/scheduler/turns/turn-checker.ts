@@ -16,7 +16,7 @@ export const TURN_RULES = {
 
 interface Run {
   readonly scheduleId: string;
-  kind: 'regular' | 'backfill' | 'otherDay' | 'retry' | 'copy';
+  kind: 'regular' | 'backfill' | 'missed' | 'otherDay' | 'retry' | 'copy';
   /** With how many runs, including itself, a user has allowed this run to overlap. */
   limit: number;
   isFinished: boolean;
@@ -133,6 +133,8 @@ export class TurnChecker {
     } else if (origin === 'backfill') {
       run.kind = 'backfill';
       run.limit = requests.backfillLimits.get(`${scheduleId} ${nominalMs}`) ?? 1;
+    } else if (firing.missed) {
+      run.kind = 'missed';
     } else if (requests.triggeredForDate.has(jobId)) {
       run.kind = 'otherDay';
     }
