@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import {
+  acceptStream,
   apiError,
+  bidi,
   createRpcServer,
   rpcError,
   type RpcSecurity,
@@ -58,10 +60,14 @@ async function nonCoordinator(security: RpcSecurity): Promise<string> {
 
 /** Starts a coordinator that gives no definite answer to a submission, and has forgotten it by its retry. */
 async function forgetfulCoordinator(): Promise<string> {
-  const faults = [rpcError('OUT_OF_RANGE', 'WRITE_EXPIRED', 'too old'), apiError('OUTCOME_UNKNOWN', 'no answer')];
   const handlers: Record<string, unknown> = {
     getStamp: unary(() => ({ stamp: '1' })),
-    submitJob: unary(() => Promise.reject(faults.pop() as Error)),
+    // The first try is on the stream, and its repeat is a call.
+    submitStream: bidi((stream, call) => {
+      acceptStream(stream);
+      stream.on('data', () => call.fail(apiError('OUTCOME_UNKNOWN', 'no answer')));
+    }),
+    submitJob: unary(() => Promise.reject(rpcError('OUT_OF_RANGE', 'WRITE_EXPIRED', 'too old'))),
   };
   const allHandlers = new Proxy(handlers, { get: (_, rpc: string) => handlers[rpc] ?? unimplemented });
   const server = createRpcServer({ security: { insecure: false }, reflection: false });
