@@ -51,7 +51,7 @@ function isWithin(path: string, directory: string): boolean {
 
 function realPath(path: string): string | undefined {
   try {
-    // Unlike `realpathSync` itself, the native function follows a link before it applies a `..` that comes after it.
+    // On every version of Node, the native function follows a link before it applies a `..` that comes after it.
     return realpathSync.native(path);
   } catch (error) {
     if (['ENOENT', 'ENOTDIR', 'EACCES', 'ELOOP', 'ENAMETOOLONG'].includes(errnoOf(error))) return undefined;

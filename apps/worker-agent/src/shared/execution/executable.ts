@@ -41,7 +41,8 @@ export function allowedPath(file: string, allowed: readonly string[]): string | 
 
 function inRealDirectory(file: string): string {
   try {
-    return join(realpathSync(dirname(file)), basename(file));
+    // `resolve` removes each `..` first, because Node's versions differ on a `..` that follows a link.
+    return join(realpathSync(resolve(dirname(file))), basename(file));
   } catch {
     return file;
   }
