@@ -3,7 +3,7 @@
 # The other targets are worker-agent, registry and cli.
 
 # Another base needs Node, npm, Debian's essential programs, and a user and group `node` with the id 1000.
-ARG BASE_IMAGE=docker.io/library/node:24-bookworm-slim
+ARG BASE_IMAGE=docker.io/library/node:26-bookworm-slim
 # Another image needs a statically linked /bin/busybox.
 ARG BUSYBOX_IMAGE=docker.io/library/busybox:1.37-musl
 

@@ -23,7 +23,7 @@ jobs:
     timeout-minutes: ${{ inputs.release-tier && 360 || 180 }}
     container:
       # The tests fetch Debian's packages, and need root for mounts, control groups and network namespaces.
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host --shm-size=1g
       # Container engines can't keep their layers on the overlay file system of this container.
       volumes:
@@ -62,6 +62,6 @@ jobs:
       - uses: actions/setup-go@v6
         if: inputs.release-tier
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - run: ${{ inputs.release-tier && 'npm run test:release' || '.ci/run' }}

@@ -12,7 +12,7 @@ export function requireNode(version = process.versions.node) {
   const [major, minor] = version.split('.').map(Number);
   const fine = major >= 22 || (major === MIN_NODE_20[0] && minor >= MIN_NODE_20[1]);
   if (fine) return;
-  fail(`Synod needs Node 22 or later, or Node 20 from 20.19; this is Node ${version}. Install Node 24.`);
+  fail(`Synod needs Node 22 or later, or Node 20 from 20.19; this is Node ${version}. Install Node 26.`);
 }
 
 /** Prints an error message and exits. */

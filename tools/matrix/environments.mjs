@@ -47,7 +47,7 @@ export const ENVIRONMENTS = {
       '@opentelemetry/api': '1.4.0',
       '@opentelemetry/exporter-trace-otlp-http': '0.35.0',
       '@opentelemetry/sdk-trace-node': '1.9.0',
-      '@sentry/node': '11.27.0',
+      '@sentry/node': '11.31.0',
     },
     jest: MONITORING_TESTS,
   },
@@ -71,17 +71,17 @@ export const ENVIRONMENTS = {
       '@opentelemetry/core': '3.1.2',
       '@opentelemetry/exporter-trace-otlp-http': '0.302.0',
       '@opentelemetry/sdk-trace': '3.1.2',
-      '@sentry/node': '11.27.0',
+      '@sentry/node': '11.31.0',
     },
     jest: MONITORING_TESTS,
   },
 
   // One test leaves a queue on Redis, for which BullMQ needs ioredis.
   'bullmq-oldest': { node: '20.19', packages: { bullmq: '6.0.0', ioredis: '6.2.0' }, jest: BULLMQ_TESTS },
-  'bullmq-newest': { node: '26', packages: { bullmq: '6.9.0', ioredis: '6.2.0' }, jest: BULLMQ_TESTS },
+  'bullmq-newest': { node: '26', packages: { bullmq: '6.9.14', ioredis: '6.2.0' }, jest: BULLMQ_TESTS },
 
   'python-oldest': { python: '3.10', libraries: 'oldest', pytest: ['tests'] },
-  'python-newest': { python: '3.14', libraries: 'newest', pytest: ['tests'] },
-  // Python 3.14 evaluates annotations lazily, which hides those that fail with another version of Django.
+  'python-newest': { python: '3.15', libraries: 'newest', pytest: ['tests'] },
+  // From 3.14 on, Python evaluates annotations lazily, which hides those that fail with another version of Django.
   'django-newest': { python: '3.13', libraries: 'newest', without: ['django-tasks'], pytest: ['tests/django_project'] },
 };

@@ -1,6 +1,6 @@
 /**
  * Reads the pages of an LMDB data file without LMDB, so that damage can be found before LMDB opens the file. It expects
- * the little-endian page layout of package lmdb 3.5.9 (data version 2).
+ * the little-endian page layout of package lmdb 3.5 (data version 2).
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs';
 

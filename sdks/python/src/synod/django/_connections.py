@@ -71,7 +71,7 @@ def _prepare_process() -> None:
             from synod.django import _pools
 
             _pools.reopen(connection)
-    caches.close_all()  # type: ignore[attr-defined]
+    caches.close_all()
     connection_created.connect(_check_in_other_threads)
 
 
@@ -142,7 +142,7 @@ def _end_attempt(*, keep_connections: bool) -> None:
                 connection.close()
         except (DatabaseError, InterfaceError):
             logger.warning("The connection to database %r could not be closed.", connection.alias, exc_info=True)
-    caches.close_all()  # type: ignore[attr-defined]
+    caches.close_all()
     # With asgiref before 3.8, these belong to the thread and not to the attempt's context.
     translation.deactivate()
     timezone.deactivate()

@@ -22,7 +22,7 @@ def remove_attributes() -> None:
     del select.poll
     if sys.version_info >= (3, 13):
         # On Linux, this function calls `sched_getaffinity`.
-        os.process_cpu_count = os.cpu_count
+        os.process_cpu_count = lambda: os.cpu_count() or 1
 
 
 def refuse_linux(event: str, arguments: tuple[Any, ...]) -> None:

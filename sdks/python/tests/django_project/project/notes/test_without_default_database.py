@@ -46,7 +46,7 @@ class InTestCase(WithTestClient, TestCase):
     databases = {"other"}  # noqa: RUF012
 
     def test_a_test_captures_the_job_on_its_own_database(self) -> None:
-        with self.captureOnCommitCallbacks(using="other", execute=True):  # type: ignore[attr-defined]
+        with self.captureOnCommitCallbacks(using="other", execute=True):
             writing.write.delay_on_commit([])
             self.assertEqual(self.submitted(), 0)
         self.assertEqual(self.submitted(), 1)

@@ -102,7 +102,7 @@ class EagerMode(TestCase):
 
     def test_the_arguments_are_copied_before_the_commit(self) -> None:
         words = ["early"]
-        with self.captureOnCommitCallbacks(execute=True):  # type: ignore[attr-defined]
+        with self.captureOnCommitCallbacks(execute=True):
             writing.write.delay_on_commit(words)
             words.append("late")
             self.assertFalse(Note.objects.exists())
