@@ -70,7 +70,7 @@ class SecretMask:
         text = self._payload.decode(errors="replace")
         values = [_encode(value) for value in (MASK, *_values_of(text))]
         # A handler whose payload is typed as `bytes` gets what a base64 string stands for.
-        values += [base64.urlsafe_b64decode(value + b"==") for value in values if _BASE64.fullmatch(value)]
+        values += [_decode_base64(value) for value in values if _BASE64.fullmatch(value)]
         if _encode(text) != self._payload:
             # The payload is binary, and its `repr` shows the bytes that decoding has replaced.
             values.append(self._payload)
@@ -184,6 +184,11 @@ def _unescape(escape: re.Match[bytes]) -> bytes:
         return b"\t" if escape["character"] == b"t" else escape["character"]
     # A URL's query has a plus for each space.
     return b" "
+
+
+def _decode_base64(value: bytes) -> bytes:
+    """Accepts the standard alphabet and the one for URLs, with or without padding."""
+    return base64.b64decode(value.replace(b"-", b"+").replace(b"_", b"/") + b"==")
 
 
 def _encode(text: str) -> bytes:

@@ -38,6 +38,9 @@ class Environment(ChildSafeguard):
         # `os.environ` calls these two functions before it changes its own data.
         wrap(os, "putenv", self._write)
         wrap(os, "unsetenv", self._write)
+        # From Python 3.15, `os.environ.clear` calls this one instead, on systems that have it.
+        if hasattr(os, "_clearenv"):
+            wrap(os, "_clearenv", self._clear)
         observe_imports(self._imports)
 
     def attempt_ended(self, call: Call) -> None:
@@ -70,6 +73,11 @@ class Environment(ChildSafeguard):
         elif (variable := self._written.get(name)) and variable.initial == variable.current:
             # A job has undone its own change, so the import's value is the one that later jobs must find.
             self._written.pop(name, None)
+
+    def _clear(self, original: Function) -> None:
+        for name in self._environ:
+            os.unsetenv(name)
+        original()
 
     def _possible_writers(self) -> list[int]:
         """A write by code that no attempt has started counts for all running attempts."""
