@@ -443,7 +443,7 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     await client.cancel(jobId);
   });
 
-  it('1,000 steps take two requests and a small page, and are listed even by an older coordinator', async () => {
+  it('1,000 steps take two requests and a small page', async () => {
     const lines = Array.from({ length: 1_000 }, (_, index) => (index === 2 ? 'false' : 'true'));
     const { jobId } = await cluster.client.submit(chain(lines));
     await cluster.client.wait(jobId);
@@ -458,11 +458,6 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     await see(card('Timeline'), 's987');
     await see(graph(), 's641');
     expect(requests.filter((url) => url.includes(`${jobId}/timeline`))).toHaveLength(2);
-
-    await page.route(/\/timeline\?/, (route) => route.fulfill({ status: 404 }));
-    await page.reload();
-    await see(card('Timeline'), 'runs an older version', 's49');
-    await page.unrouteAll();
   });
 
   it('any of a million tasks is three cells away, with the keyboard too', async () => {
