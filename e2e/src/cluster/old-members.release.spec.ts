@@ -15,7 +15,7 @@ for (const { version, apps, learnsOfRaise } of RELEASES) {
 
     beforeAll(async () => {
       cluster = await LocalCluster.start({ coordinators: 3, agents: 0, apps });
-      jobIds.push(await submitWaitingJob(cluster));
+      jobIds.push(await submitWaitingJob(cluster, apps));
     });
 
     afterAll(() => cluster.stop());
@@ -25,7 +25,7 @@ for (const { version, apps, learnsOfRaise } of RELEASES) {
       await expectRefusedStart(cluster, 'c1', new RegExp(`c2 runs ${version}.*Stop all coordinators`));
       cluster.apps = apps;
       await cluster.startCoordinator('c1');
-      jobIds.push(await submitWaitingJob(cluster));
+      jobIds.push(await submitWaitingJob(cluster, apps));
       expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
     });
 

@@ -6,9 +6,14 @@ import type { LocalCluster } from '../index.js';
 /** The level at which a cluster serves while a member is missing. */
 export const SERVING_LEVEL = 18;
 
-/** Submits a job that no worker runs, and returns its id. */
-export async function submitWaitingJob(cluster: LocalCluster): Promise<string> {
-  return (await cluster.client.submit({ handler: { handler: 'nobody' } })).jobId;
+/**
+ * Submits a job to a cluster without agents, and returns its id. This repository's clients refuse an old cluster, so
+ * `apps` names the release whose command line to use there.
+ */
+export async function submitWaitingJob(cluster: LocalCluster, apps?: string): Promise<string> {
+  const submitted = await cluster.cli(['submit', '--', 'true'], { apps });
+  expect(submitted).toMatchObject({ status: 0 });
+  return submitted.stdout.trim();
 }
 
 /** Starts this repository's build on a member's directory, and expects it to exit with `advice` and change nothing. */

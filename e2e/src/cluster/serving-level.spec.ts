@@ -46,7 +46,7 @@ it('a new cluster serves with one of its three members still down, and reaches i
     cluster.apps = released;
     await Promise.all([cluster.startMember('c2', joinFlags), cluster.startMember('c3', [...joinFlags, ...PINNED])]);
     await cluster.voters('c1', 'c2', 'c3');
-    const jobId = await submitWaitingJob(cluster);
+    const jobId = await submitWaitingJob(cluster, released);
 
     await cluster.process('c1').end('SIGTERM');
     await expectRefusedStart(cluster, 'c1', UNPIN_ADVICE);
@@ -66,7 +66,7 @@ it('a new cluster serves with one of its three members still down, and reaches i
   it('a pinned member that starts late stops the new ones before the raise, and only itself after it', async () => {
     cluster = await LocalCluster.create({ coordinators: 3, agents: 0 });
     await Promise.all(cluster.coordinatorIds().map(startPinned));
-    const jobIds = [await submitWaitingJob(cluster)];
+    const jobIds = [await submitWaitingJob(cluster, released)];
     await kill('c1', 'c2', 'c3');
 
     await startUpgraded('c1');
