@@ -1,6 +1,8 @@
 """In the test client, only one path of a patch runs, wherever an attempt ends. That client has no timeouts for jobs."""
 
 from collections.abc import Callable
+from datetime import timedelta
+from typing import Any
 
 import pytest
 
@@ -70,3 +72,25 @@ def test_an_order_whose_steps_are_interrupted_charges_once(old_attempt: int, cha
 
     assert client.wait(client.submit(order.job())).state == "succeeded"
     assert [point for point in points if point.startswith("charge")] == [charge]
+
+
+@pytest.mark.parametrize("method", ["snooze", "retry"])
+@pytest.mark.parametrize("options", [{}, {"timeout": timedelta(minutes=1)}, {"retry": {"max_attempts": 3}}])
+def test_an_old_step_that_postpones_its_job_keeps_it_on_the_old_path(method: str, options: dict[str, Any]) -> None:
+    client = TestClient()
+    charges: list[str] = []
+
+    @synod.task(retry={"max_attempts": 2})
+    def order() -> None:
+        context = synod.current_context()
+        name = "charge with tax" if context.attempt > 1 and context.patched("tax") else "charge"
+
+        def charge() -> None:
+            charges.append(name)
+            if len(charges) == 1:
+                getattr(context, method)(timedelta(0))
+
+        context.step(name, charge, **options)
+
+    assert client.wait(client.submit(order.job())).state == "succeeded"
+    assert charges == ["charge", "charge"]

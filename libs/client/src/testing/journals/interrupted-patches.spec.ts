@@ -1,4 +1,5 @@
 import type { Context } from '../../worker/durable/bench.spec-support.js';
+import type { DurableStepOptions } from '../../worker/durable/methods.js';
 import { clientOf, program } from '../../worker/durable/programs.spec-support.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
 
@@ -77,4 +78,25 @@ it.each([
   );
   expect((await client.wait((await client.submit(program.job())).jobId)).state).toBe('succeeded');
   expect(points.filter((point) => point.startsWith('charge'))).toEqual([charge]);
+});
+
+describe.each<[string, DurableStepOptions | undefined]>([
+  ['without options', undefined],
+  ['with a timeout', { timeoutMs: TIMEOUT_MS }],
+  ['with a retry policy', { retry: { maxAttempts: 3 } }],
+])('an old step %s', (_kind, options) => {
+  it.each(['snooze', 'retry'] as const)('that calls %s keeps its job on the old path', async (method) => {
+    const charges: string[] = [];
+    const client = clientOf(async (context) => {
+      const name = context.attempt > 1 && (await context.patched('tax')) ? 'charge with tax' : 'charge';
+      const charge = (): void => {
+        charges.push(name);
+        if (charges.length === 1) throw context[method](0);
+      };
+      await context.step(name, charge, options);
+    });
+    const { jobId } = await client.submit({ ...program.job(), retry: { maxAttempts: 2 } });
+    expect((await client.wait(jobId)).state).toBe('succeeded');
+    expect(charges).toEqual(['charge', 'charge']);
+  });
 });

@@ -376,7 +376,11 @@ describe('a step with retry', () => {
     );
     await turns();
     await bench.answer('pay');
-    expect(bench.writes).toMatchObject([{ name: 'pay', step: { tries: 1 } }]);
+    expect(bench.writes).toMatchObject([
+      { name: 'pay', step: { tries: 1 } },
+      { name: 'poll', step: { error: { type: 'Snoozed' }, isCaught: false } },
+    ]);
+    expect(bench.writes[1]?.step).not.toHaveProperty('tries');
     expect(bench.end?.snoozeMs).toBe(7);
   });
 

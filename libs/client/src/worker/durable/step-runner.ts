@@ -84,11 +84,21 @@ export class StepRunner {
         if (isObject(thrown)) {
           for (const safeguard of run.host.safeguards) safeguard.stepFailed?.(thrown, () => run.host.hasHandlerEnded());
         }
-        this.gate.holdError(name, { durationMs, error: storedError(thrown, run.lastResultName) });
       }
+      this.holdError(name, thrown, durationMs);
       run.haltAfterExit();
       throw thrown;
     });
+  }
+
+  /**
+   * An error after a request to stop is probably due to that request, so it is not kept. One after a snooze or a retry
+   * is kept, because only its entry tells `patched` that the step has run.
+   */
+  private holdError(name: string, thrown: unknown, durationMs: number): void {
+    const { run } = this;
+    if (run.host.signal().aborted) return;
+    this.gate.holdError(name, { durationMs, error: storedError(thrown, run.lastResultName) });
   }
 
   /** Runs the remaining tries of a step. `waiting` is the step's entry if an earlier attempt has made tries. */
@@ -123,7 +133,11 @@ export class StepRunner {
     this.openTries.close(step);
     if (hasSucceeded) return { result: await this.storeResult(name, ending.result, { durationMs, tries }) };
     const thrown = 'thrown' in ending ? ending.thrown : request;
-    if (run.host.isStopping() && stepTry.isPostponedBy(thrown)) run.halt({ kind: 'stopped' });
+    if (run.host.isStopping() && stepTry.isPostponedBy(thrown)) {
+      // A later try has an entry already, which counts the earlier tries.
+      if (tries === 1) this.holdError(name, thrown, durationMs);
+      run.halt({ kind: 'stopped' });
+    }
     const { error, retryInMs } = stepTry.fail(thrown);
     const { entry } = run.checkAccepted(await run.send({ name, step: { durationMs, tries, error, retryInMs } }));
     if (entry?.cancelled) run.halt({ kind: 'suspended', waitName: name });

@@ -30,7 +30,7 @@ from synod._journal.step_try import TryTimedOut, run_try
 from synod._journal.wait_gate import after_open_wait
 from synod._retries import Retry, SoftTimeout
 from synod._value_limits import result_size_problem
-from synod.context import Cancelled
+from synod.context import Cancelled, Snoozed
 from synod.durable.errors import StepFailed
 
 # How much longer than the first time a replayed step waits for the handler to cancel it.
@@ -152,6 +152,9 @@ async def _next_try(
     except BaseException as error:
         fails_try = is_announced and (running.retry_request is not None or isinstance(error, Retry | SystemExit))
         if not fails_try and not isinstance(error, Exception | asyncio.CancelledError):
+            if isinstance(error, Snoozed | Retry):
+                # Only the step's entry tells `patched` that the step has run.
+                journal.hold_error(running, error)
             raise
         # These two exceptions are meant for the handler, so they end the step without using its tries.
         if policy is None or isinstance(error, asyncio.CancelledError | SoftTimeout):
@@ -164,6 +167,8 @@ async def _next_try(
                 journal.soft_timeout_tries[running.name] = partial(_failed_try, running, error, policy, journal)
             return Thrown(error)
         if journal.context._cancel_reason is not None or running.has_nested_call or running.has_snoozed:
+            if running.has_snoozed:
+                journal.hold_error(running, error)
             # A try that was interrupted counts only after the job's timeout, and the supervisor records that.
             journal.raise_if_left()
         return _failed_try(running, error, policy, journal)
