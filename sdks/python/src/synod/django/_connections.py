@@ -84,6 +84,7 @@ def _begin_attempt() -> None:
     global _latest_attempt
     _latest_attempt = object()
     _this_thread.runs_attempts = True
+    _transactions.forget_entered_blocks()
     reset_queries()
     close_old_connections()
 

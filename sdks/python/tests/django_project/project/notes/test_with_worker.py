@@ -14,7 +14,7 @@ from synod.django._tasks_api import TaskResultDoesNotExist
 
 from . import mail
 from .models import Note
-from .tasks import writing
+from .tasks import async_steps, writing
 
 HANG_LIMIT = timedelta(minutes=2)
 
@@ -52,6 +52,18 @@ class Worker(TestCase):
             run(writing.write_in_step.job("refused step", is_step_inside=True))
         run(writing.write_in_step.job("accepted step", is_step_inside=False))
         self.assertEqual([run(writing.count.job(text)) for text in ("refused step", "accepted step")], [0, 1])
+
+    def test_an_async_step_inside_atomic_is_refused(self) -> None:
+        for task in (async_steps.inside_blocking_atomic, async_steps.inside_async_atomic):
+            with self.subTest(task.name), self.assertRaisesRegex(synod.JobFailedError, "inside transaction.atomic"):
+                run(task.job("refused async step"))
+        self.assertEqual(run(writing.count.job("refused async step")), 0)
+
+    def test_an_async_step_is_not_refused_for_a_block_that_has_ended_or_belongs_to_another_step_or_job(self) -> None:
+        self.assert_fails_uncommitted(writing.leave_state_behind.job())
+        run(async_steps.after_atomic.job("accepted async step"))
+        run(async_steps.beside_atomic_of_other_step.job())
+        self.assertEqual(run(writing.count.job("accepted async step")), 1)
 
     def test_a_step_that_leaves_its_writes_uncommitted_is_not_recorded(self) -> None:
         with self.assertRaisesRegex(synod.JobFailedError, "the step 'write' can't be recorded"):

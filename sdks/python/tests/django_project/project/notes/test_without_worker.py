@@ -16,7 +16,7 @@ from synod.testing import TestClient
 
 from . import mail
 from .models import Note
-from .tasks import writing
+from .tasks import async_steps, writing
 
 
 @override_settings(SYNOD={"EAGER": True})
@@ -32,6 +32,18 @@ class EagerMode(TestCase):
             writing.write_in_step.delay("refused", is_step_inside=True)
         with transaction.atomic():
             writing.write_in_step.delay("accepted", is_step_inside=False)
+        self.assertEqual([note.text for note in Note.objects.all()], ["accepted"])
+
+    def test_an_async_step_inside_atomic_is_refused_before_it_runs(self) -> None:
+        for task in (async_steps.inside_blocking_atomic, async_steps.inside_async_atomic):
+            with self.subTest(task.name), self.assertRaisesMessage(synod.JobFailedError, "inside transaction.atomic"):
+                task.delay("refused")
+        self.assertNotIn("refused", async_steps.started_steps)
+
+    def test_an_async_step_is_not_refused_for_a_block_of_the_tasks_caller_or_of_another_step(self) -> None:
+        async_steps.beside_atomic_of_other_step.delay()
+        with transaction.atomic():
+            async_steps.after_atomic.delay("accepted")
         self.assertEqual([note.text for note in Note.objects.all()], ["accepted"])
 
     async def test_an_async_test_shares_its_transaction_too(self) -> None:
