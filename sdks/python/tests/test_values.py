@@ -9,12 +9,12 @@ import math
 import sys
 import uuid
 from collections import Counter, OrderedDict, defaultdict, deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from types import MappingProxyType, ModuleType
-from typing import Any, Generic, Literal, TypeVar
+from typing import Annotated, Any, Generic, Literal, TypeVar
 
 import pydantic
 import pytest
@@ -241,6 +241,66 @@ def test_a_tasks_argument_and_a_message_that_would_lose_content_are_refused() ->
         feed.job(Dog("Rex", "pug"))
     with pytest.raises(synod.InvalidArgumentError, match="asterisks"):
         TestClient().send("j1", "login", {"as": Login(key=pydantic.SecretBytes(b"hunter2"))})
+
+
+@dataclass
+class Credentials:
+    password: pydantic.SecretStr
+
+
+SECRET = pydantic.SecretStr("hunter2")
+SECRETS_OUTSIDE_MODELS = [
+    (pydantic.SecretStr, SECRET),
+    (pydantic.SecretBytes, pydantic.SecretBytes(b"hunter2")),
+    (pydantic.SecretStr | None, SECRET),
+    (str, SECRET),
+    (Any, SECRET),
+    (Any, {"password": SECRET}),
+    (Any, {SECRET: 1}),
+    (dict[str, pydantic.SecretStr], {"password": SECRET}),
+    (set[pydantic.SecretStr], {SECRET}),
+    (Credentials, Credentials(SECRET)),
+]
+
+
+def returning(annotation: Any, value: object) -> Callable[[], Any]:
+    def function() -> Any:
+        return value
+
+    function.__annotations__ = {"return": annotation}
+    return function
+
+
+@pytest.mark.parametrize(("annotation", "value"), SECRETS_OUTSIDE_MODELS)
+def test_a_secret_outside_a_model_is_refused_in_a_payload(annotation: Any, value: object) -> None:
+    with pytest.raises(synod.InvalidPayload, match="asterisks"):
+        taking(annotation).job(value)
+
+
+@pytest.mark.parametrize(("annotation", "value"), SECRETS_OUTSIDE_MODELS)
+def test_a_secret_in_a_result_is_stored_as_asterisks_with_a_warning(annotation: Any, value: object) -> None:
+    handler = synod.handler("rotate")(returning(annotation, value))
+    with pytest.warns(synod.SynodWarning) as caught:
+        data = handler.encode_result(value) or b""
+    messages = " ".join(str(warning.message) for warning in caught)
+    assert "asterisks" in messages
+    assert b"**********" in data
+    assert "hunter2" not in messages + data.decode()
+
+
+def test_a_step_that_returns_a_secret_gives_its_handler_asterisks() -> None:
+    @synod.task
+    def rotate() -> str:
+        secret = synod.current_context().step("create", returning(pydantic.SecretStr, SECRET))
+        return str(secret.get_secret_value())
+
+    with pytest.warns(synod.SynodWarning, match="step 'create': result is a secret"):
+        assert TestClient().run(rotate.job()) == "**********"
+
+
+def test_a_secret_result_that_its_annotation_reveals_on_purpose_is_stored() -> None:
+    revealed = Annotated[pydantic.SecretStr, pydantic.PlainSerializer(lambda secret: secret.get_secret_value())]
+    assert synod.handler("rotate")(returning(revealed, SECRET)).encode_result(SECRET) == b'"hunter2"'
 
 
 def test_a_secret_that_its_model_reveals_on_purpose_is_sent() -> None:

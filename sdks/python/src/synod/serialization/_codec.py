@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from functools import cached_property
+from functools import cached_property, partial
 from importlib.util import find_spec
 from typing import Any, Generic, TypeVar
 
 import msgspec
 
 from synod.serialization._annotations import parts_of, unions_in, without_aliases
-from synod.serialization._differences import Comparison, Difference
+from synod.serialization._differences import Comparison, Difference, with_masked_secret
 from synod.serialization._other_types import decode_other, encode_other, refusals_in
 from synod.serialization._pydantic import PydanticCodec, needs_pydantic
 
@@ -51,15 +51,19 @@ class JsonCodec(Generic[Value]):
         """
         if value is None and self._annotation in (Any, None, type(None)):
             return b""
+        masked: list[object] = []
         try:
-            data = encode_json(value)
+            data = encode_json(value, masked)
             # Decoding applies exactly the conversions and checks that the receiver will apply.
             differences = self._compare(value, self.decode(data))
         except ValueError:
             if exact := self._encode_with_pydantic(value):
                 return exact
             raise
-        if differences and self._is_only_reader and (exact := self._encode_with_pydantic(value)):
+        if masked:
+            differences = with_masked_secret(differences)
+        # An annotation's serializer may reveal a secret on purpose, whoever reads the JSON.
+        if differences and (self._is_only_reader or masked) and (exact := self._encode_with_pydantic(value)):
             return exact
         if differences and report:
             report(differences)
@@ -98,10 +102,13 @@ class JsonCodec(Generic[Value]):
         return unions_in(self._annotation)
 
 
-def encode_json(value: object) -> bytes:
-    """Returns any supported value as JSON. Raises ValueError for other values."""
+def encode_json(value: object, masked: list[object] | None = None) -> bytes:
+    """Returns any supported value as JSON. Raises ValueError for other values.
+
+    A secret outside a model is supported only with `masked`, which collects those that are written as asterisks.
+    """
     try:
-        return msgspec.json.encode(value, enc_hook=encode_other)
+        return msgspec.json.encode(value, enc_hook=partial(encode_other, masked=masked))
     except RecursionError:
         raise ValueError("it contains itself, or is nested beyond Python's recursion limit") from None
     except (TypeError, msgspec.EncodeError) as error:

@@ -17,7 +17,7 @@ from typing import Any, Literal, NamedTuple
 import msgspec
 
 from synod._warnings import warn_once
-from synod.serialization._other_types import is_secret, plain_type_of_numpy
+from synod.serialization._other_types import ASTERISKS, is_secret, plain_type_of_numpy
 from synod.serialization._records import field_names_by_alias, fields_of, is_left_out, is_record, unparameterized
 
 Path = tuple[str | tuple[object], ...]
@@ -26,8 +26,6 @@ Path = tuple[str | tuple[object], ...]
 _JSON_SCALARS = frozenset({str, int, float, bool, type(None)})
 _JSON_TYPES = _JSON_SCALARS | {list, dict}
 _SEQUENCES = (list, tuple, deque)
-_ASTERISKS = "**********"
-"""What pydantic writes for a secret."""
 _MAX_WARNINGS_PER_VALUE = 10
 _MAX_NAME_CHARACTERS = 30
 
@@ -76,6 +74,14 @@ def warn_of(
         warn_once((sender, difference.cause), difference.describe(root, hide_keys=hide_keys), at=at)
 
 
+def with_masked_secret(differences: list[Difference]) -> list[Difference]:
+    """Makes sure that a masked secret is reported. A comparison doesn't find one everywhere, for example in a set."""
+    masked = _masked_secret(())
+    if any(difference.problem == masked.problem for difference in differences):
+        return differences
+    return [masked._replace(problem=f"holds a value that {masked.problem}"), *differences]
+
+
 class Comparison:
     """Compares two values, without recursion, because JSON may be nested more deeply than Python calls."""
 
@@ -116,7 +122,7 @@ class Comparison:
             self._add(Difference("content", path, problem))
         elif is_secret(sent):
             # A serializer may have revealed the secret on purpose.
-            if arrived and arrived in (_ASTERISKS, str(sent)):
+            if arrived and arrived in (ASTERISKS, str(sent)):
                 self._add(_masked_secret(path))
         elif self._is_other_member_of_union(sent, arrived):
             self._add(_mistaken_member(path, change, are_records=is_record(sent) and is_record(arrived)))

@@ -42,9 +42,15 @@ _ENCODERS: Mapping[type, Callable[[Any], object]] = {
 
 _PLAIN_TYPES_BY_NUMPY_KIND = {"b": bool, "i": int, "u": int, "f": float}
 
+ASTERISKS = "**********"
+"""What pydantic writes for a secret."""
 
-def encode_other(value: Any) -> object:
-    """Returns a value that msgspec can write in place of `value`. Raises TypeError if there is none."""
+
+def encode_other(value: Any, masked: list[object] | None = None) -> object:
+    """Returns a value that msgspec can write in place of `value`. Raises TypeError if there is none.
+
+    Given `masked`, a secret is added to that list and written as in a pydantic model. Otherwise it is refused.
+    """
     cls: type = type(value)
     if is_model(cls):
         return msgspec.Raw(value.model_dump_json(by_alias=True, round_trip=True))
@@ -61,7 +67,7 @@ def encode_other(value: Any) -> object:
     if _is_django(value, "django.db.models", "QuerySet"):
         raise TypeError('a QuerySet has no JSON form: pass list(queryset.values_list("pk", flat=True))')
     if is_secret(value):
-        raise TypeError(f"{cls.__name__} would be written as asterisks: send a plain value, with secret_payload=True")
+        return _mask(value, masked)
     if has_pydantic_schema(cls):
         return msgspec.Raw(pydantic_codec_of(cls).encode(value))
     raise _unsupported(cls)
@@ -110,6 +116,16 @@ def plain_type_of_numpy(cls: Any) -> type | None:
 def is_secret(value: object) -> bool:
     """Whether a value is a `SecretStr` or one of its kin."""
     return hasattr(type(value), "get_secret_value")
+
+
+def _mask(secret: Any, masked: list[object] | None) -> str:
+    if masked is None:
+        name = type(secret).__name__
+        raise TypeError(f"{name} would be written as asterisks: send a plain value, with secret_payload=True")
+    if secret.get_secret_value() in ("", b""):
+        return ""
+    masked.append(secret)
+    return ASTERISKS
 
 
 def _is_django(value: object, module: str, class_name: str) -> bool:
