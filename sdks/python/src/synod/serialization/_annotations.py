@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import functools
 import operator
+import typing
 from collections import abc
 from collections.abc import Iterator, Mapping
 from types import UnionType
-from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Literal, NoReturn, TypeVar, Union, get_args, get_origin, get_type_hints
+
+import typing_extensions
 
 from synod.serialization._pydantic import is_model
 
@@ -18,6 +21,15 @@ _DECODED_CLASSES: Mapping[object, type] = {
     abc.MutableSequence: list,
     abc.Set: set,
 }
+
+#: The values of a typed dict's `__extra_items__` that declare no further keys. Older versions use None.
+_NO_EXTRA_ITEMS = (
+    None,
+    NoReturn,
+    typing_extensions.Never,
+    getattr(typing, "NoExtraItems", None),
+    getattr(typing_extensions, "NoExtraItems", None),
+)
 
 
 def without_aliases(annotation: Any) -> Any:
@@ -44,6 +56,8 @@ def parts_of(annotation: Any, *, with_fields: bool) -> Iterator[Any]:
             pending.append(part.__supertype__)
         elif with_fields and isinstance(part, type):
             pending += _field_annotations(part)
+            if (extra_items := extra_items_of(part)) is not None:
+                pending.append(extra_items)
 
 
 def unions_in(annotation: Any) -> list[set[type]]:
@@ -68,6 +82,24 @@ def classes_of(annotation: Any) -> set[type]:
         return set()
     is_typed_dict = hasattr(cls, "__required_keys__")
     return {dict if is_typed_dict else _DECODED_CLASSES.get(cls, cls)}
+
+
+def extra_items_of(cls: Any) -> Any:
+    """Returns the `extra_items` that a typed dict declares or inherits. Returns None for any other annotation."""
+    if not typing_extensions.is_typeddict(cls):
+        return None
+    if (declared := getattr(cls, "__extra_items__", None)) not in _NO_EXTRA_ITEMS:
+        return declared
+    inherited = (extra_items_of(get_origin(base) or base) for base in getattr(cls, "__orig_bases__", ()))
+    return next((each for each in inherited if each is not None), None)
+
+
+def inherits_extra_items(cls: Any) -> bool:
+    return extra_items_of(cls) is not None and getattr(cls, "__extra_items__", None) in _NO_EXTRA_ITEMS
+
+
+def is_read_only(annotation: Any) -> bool:
+    return get_origin(annotation) is typing_extensions.ReadOnly
 
 
 def _expand(annotation: Any, enclosing: tuple[Any, ...], variables: Mapping[Any, Any]) -> Any:

@@ -10,10 +10,17 @@ from typing import Any, Generic, TypeVar
 
 import msgspec
 
-from synod.serialization._annotations import parts_of, unions_in, without_aliases
+from synod.serialization._annotations import (
+    extra_items_of,
+    inherits_extra_items,
+    is_read_only,
+    parts_of,
+    unions_in,
+    without_aliases,
+)
 from synod.serialization._differences import Comparison, Difference, with_masked_secret
-from synod.serialization._other_types import decode_other, encode_other, refusals_in
-from synod.serialization._pydantic import PydanticCodec, needs_pydantic
+from synod.serialization._other_types import decode_other, encode_other, refusals_in, refuse_sentinel
+from synod.serialization._pydantic import PydanticCodec, needs_pydantic, typed_dict_codec
 
 Value = TypeVar("Value")
 
@@ -28,21 +35,9 @@ class JsonCodec(Generic[Value]):
         """
         self._annotation = without_aliases(annotation)
         self._is_only_reader = is_only_reader
-        self._decode: Callable[[bytes], Value]
-        self._pydantic: PydanticCodec | None = None
-        if not any(map(needs_pydantic, parts_of(annotation, with_fields=False))):
-            try:
-                self._decode = _msgspec_decoder(self._annotation)
-                return
-            except TypeError as error:
-                # Only pydantic reads a union whose members look alike in JSON, such as two dataclasses.
-                if "union" in str(error).lower():
-                    if find_spec("pydantic") is None:
-                        raise TypeError(f"{error}. Install pydantic, which can read such a union") from None
-                elif not any(map(needs_pydantic, parts_of(annotation, with_fields=True))):
-                    raise
-        self._pydantic = PydanticCodec(annotation)
-        self._decode = self._pydantic.decode
+        decoder = _decoder_for(annotation)
+        self._pydantic = decoder if isinstance(decoder, PydanticCodec) else None
+        self._decode: Callable[[bytes], Value] = decoder.decode
 
     def encode(self, value: Value, report: Callable[[list[Difference]], None] | None = None) -> bytes:
         """Returns the value as JSON. None is empty, like TypeScript's undefined, unless the type is `X | None`.
@@ -115,8 +110,38 @@ def encode_json(value: object, masked: list[object] | None = None) -> bytes:
         raise ValueError(str(error)) from None
 
 
-def _msgspec_decoder(annotation: Any) -> Callable[[bytes], Any]:
+def _decoder_for(annotation: Any) -> msgspec.json.Decoder[Any] | PydanticCodec:
+    """Chooses msgspec, unless only pydantic can read the type. Raises TypeError if neither can."""
+    parts = list(parts_of(annotation, with_fields=True))
+    # msgspec accepts a typed dict with extra items, but drops those. So do older versions of pydantic.
+    if any(map(inherits_extra_items, parts)):
+        return typed_dict_codec(annotation, "inherited extra_items", oldest_version="2.14.4")
+    if any(extra_items_of(part) is not None for part in parts):
+        return typed_dict_codec(annotation, "extra_items", oldest_version="2.12")
+    if not any(map(needs_pydantic, parts_of(annotation, with_fields=False))):
+        try:
+            return _msgspec_decoder(without_aliases(annotation))
+        except TypeError as error:
+            _check_fallback_to_pydantic(error, parts)
+    if any(map(is_read_only, parts)):
+        return typed_dict_codec(annotation, "ReadOnly", oldest_version="2.12")
+    return PydanticCodec(annotation)
+
+
+def _check_fallback_to_pydantic(error: TypeError, parts: list[Any]) -> None:
+    """Raises TypeError unless pydantic may read a type that msgspec has refused with `error`."""
+    # Only pydantic reads a union whose members look alike in JSON, such as two dataclasses.
+    if "union" in str(error).lower():
+        if find_spec("pydantic") is None:
+            raise TypeError(f"{error}. Install pydantic, which can read such a union") from None
+    elif not any(needs_pydantic(part) or is_read_only(part) for part in parts):
+        for part in parts:
+            refuse_sentinel(part)
+        raise error
+
+
+def _msgspec_decoder(annotation: Any) -> msgspec.json.Decoder[Any]:
     try:
-        return msgspec.json.Decoder(annotation, dec_hook=decode_other).decode
+        return msgspec.json.Decoder(annotation, dec_hook=decode_other)
     except RecursionError:
         raise TypeError("a field has a `type` alias that contains itself: annotate that field with Any") from None

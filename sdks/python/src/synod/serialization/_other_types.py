@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import builtins
 import ipaddress
 import sys
 from collections import Counter, OrderedDict, deque
@@ -70,6 +71,7 @@ def encode_other(value: Any, masked: list[object] | None = None) -> object:
         return _mask(value, masked)
     if has_pydantic_schema(cls):
         return msgspec.Raw(pydantic_codec_of(cls).encode(value))
+    refuse_sentinel(value)
     raise _unsupported(cls)
 
 
@@ -126,6 +128,12 @@ def _mask(secret: Any, masked: list[object] | None) -> str:
         return ""
     masked.append(secret)
     return ASTERISKS
+
+
+def refuse_sentinel(value: object) -> None:
+    """Raises TypeError for a sentinel of Python 3.15, whether it is a value or a part of an annotation."""
+    if isinstance(value, getattr(builtins, "sentinel", ())):
+        raise TypeError(f"the sentinel {value!r} has no JSON form: use None, or msgspec.UNSET for a field")
 
 
 def _is_django(value: object, module: str, class_name: str) -> bool:

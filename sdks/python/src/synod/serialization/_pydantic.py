@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import re
 import sys
+import warnings
 from collections.abc import Callable, Mapping
 from functools import cached_property, lru_cache
+from importlib.util import find_spec
 from typing import Any
 
 #: The entries of a core schema that hold the user's values or settings instead of further schemas.
@@ -55,6 +58,29 @@ class PydanticCodec:
 @lru_cache(maxsize=1000)
 def pydantic_codec_of(cls: type) -> PydanticCodec:
     return PydanticCodec(cls)
+
+
+def typed_dict_codec(annotation: Any, feature: str, *, oldest_version: str) -> PydanticCodec:
+    """Returns a codec for a feature of typed dicts that msgspec lacks. Raises TypeError if pydantic lacks it too."""
+    if not has_pydantic(oldest_version):
+        raise TypeError(f"a TypedDict with {feature} needs pydantic: install pydantic {oldest_version} or later")
+    with warnings.catch_warnings():
+        # pydantic warns that it doesn't enforce ReadOnly, which nobody has asked of it here.
+        warnings.filterwarnings("ignore", ".*`ReadOnly` qualifier")
+        return PydanticCodec(annotation)
+
+
+def has_pydantic(oldest_version: str) -> bool:
+    """Whether that version of pydantic, or a later one, is installed."""
+    if find_spec("pydantic") is None:
+        return False
+    import pydantic
+
+    return _numbers_in(pydantic.VERSION) >= _numbers_in(oldest_version)
+
+
+def _numbers_in(version: str) -> list[int]:
+    return [int(number) for number in re.findall(r"\d+", version)]
 
 
 def is_model(cls: Any) -> bool:
