@@ -1,12 +1,21 @@
 // Says how the values that JSON lacks are written, and which of them lose content on the way.
 import { types } from 'node:util';
-import { isObject, isPlainArray, isPlainObject, type Fields } from './plain.js';
+import { classNameOf, inheritedMembersOf, isObject, isPlainArray, isPlainObject, type Fields } from './plain.js';
+import { isRoundedFraction } from './read-json.js';
 
 /** Deeper fields are not checked, so that the check can't overflow the stack. */
 const MAX_DEPTH = 1_000;
 const PLAIN_FORM = 'send a plain object, or give the class a toJSON method';
 
-/** Whether `JSON.stringify` writes the whole value correctly by itself. The value must not contain itself. */
+/** What `JSON.rawJSON` returns: the literal of a number, a string, a boolean or null, which is written as it is. */
+interface RawJson {
+  readonly rawJSON: string;
+}
+
+/** Node 20 has no raw JSON. */
+const isRawJson = (Reflect.get(JSON, 'isRawJSON') ?? (() => false)) as (value: unknown) => value is RawJson;
+
+/** Whether `JSON.stringify` and `JSON.parse` can be trusted with the whole value. The value must not contain itself. */
 export function isOrdinary(value: unknown, depth = 0): boolean {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null || value === undefined) return true;
   if (typeof value === 'number') return Math.abs(value) <= Number.MAX_SAFE_INTEGER && !Object.is(value, -0);
@@ -18,7 +27,7 @@ export function isOrdinary(value: unknown, depth = 0): boolean {
   }
   if (!isPlainObject(value)) return types.isDate(value) && !Number.isNaN(value.getTime());
   for (const key of Object.keys(value)) if (!isOrdinary(value[key], depth + 1)) return false;
-  return !hasSymbolKey(value);
+  return !hasSymbolKey(value) && !isRawJson(value);
 }
 
 /** Returns what is written in place of a value. The fields of the returned value still need this conversion. */
@@ -41,6 +50,7 @@ export function lossOf(value: unknown): string | undefined {
     return 'is NaN or infinite, which JSON writes as null: send null or a string instead';
   }
   if (!isObject(value)) return undefined;
+  if (isRawJson(value)) return lossOfLiteral(value.rawJSON);
   if (types.isDate(value)) return 'is an invalid Date, which JSON writes as null: send a valid date';
   if (types.isMap(value) && !hasTextKeys(value)) {
     return "is a Map whose keys can't be the keys of an object: send its entries, as in [...map]";
@@ -49,15 +59,31 @@ export function lossOf(value: unknown): string | undefined {
     const hasProperty = Object.keys(value).length > value.length;
     return hasProperty ? 'is an array with a property, which JSON leaves out: put both into an object' : undefined;
   }
-  return jsonFormOf(value) === value ? lossOfFields(value) : undefined;
+  if (jsonFormOf(value) === value) return lossOfFields(value);
+  if (isError(value) || !hasFieldBesideContent(value)) return undefined;
+  return `is an instance of ${classNameOf(value)} with a field beside its content, which JSON leaves out: put both into an object`;
 }
 
 /** Says that JSON leaves out an instance's getters. They may only repeat its fields, so this is no certain loss. */
 export function possibleLossOf(value: unknown): string | undefined {
   if (!isObject(value) || isPlainObject(value) || Array.isArray(value) || jsonFormOf(value) !== value) return undefined;
-  const inheritsOnlyMethods = inheritedMembersOf(value).every((member) => typeof member.value === 'function');
+  const inheritsOnlyMethods = inheritedMembersOf(value).every(([, member]) => typeof member.value === 'function');
   if (inheritsOnlyMethods && !hasSymbolKey(value)) return undefined;
   return `is an instance of ${classNameOf(value)}, and arrives without its getters and private fields: ${PLAIN_FORM}`;
+}
+
+function lossOfLiteral(literal: string): string | undefined {
+  const isNumber = /^-?\d/.test(literal);
+  if (!isNumber || !isRoundedFraction(literal)) return undefined;
+  return 'is raw JSON with more digits than a JavaScript number holds: send it as a string';
+}
+
+/** Whether a Set, a Map or another value that is written as its content also has a field with data. */
+function hasFieldBesideContent(value: Fields): boolean {
+  // The indexes come first among the keys.
+  const indexCount = types.isTypedArray(value) || types.isStringObject(value) ? value.length : 0;
+  const names = Object.keys(value).slice(indexCount);
+  return names.some((name) => value[name] !== undefined && holdsData(value, name));
 }
 
 function lossOfFields(value: object): string | undefined {
@@ -67,20 +93,6 @@ function lossOfFields(value: object): string | undefined {
   }
   if (Object.keys(value).length > 0 || inheritedMembersOf(value).length === 0) return undefined;
   return `is an instance of ${classNameOf(value)} without a public field, which JSON writes as {}: ${PLAIN_FORM}`;
-}
-
-function classNameOf(instance: object): string {
-  const name: unknown = (instance.constructor as { readonly name?: unknown } | undefined)?.name;
-  return typeof name === 'string' && name !== '' ? name : 'a class';
-}
-
-/** Returns an instance's methods and getters, apart from those of the `Object.prototype` of its VM context. */
-function inheritedMembersOf(instance: object): PropertyDescriptor[] {
-  const prototype = Object.getPrototypeOf(instance) as object;
-  if (Object.getPrototypeOf(prototype) === null) return [];
-  const members = Object.entries(Object.getOwnPropertyDescriptors(prototype));
-  const own = members.filter(([name]) => name !== 'constructor').map(([, member]) => member);
-  return [...own, ...inheritedMembersOf(prototype)];
 }
 
 /** Whether each key of a Map has a text of its own. */
@@ -97,7 +109,7 @@ function hasSymbolKey(fields: object): boolean {
   return symbols.length > 0 && symbols.some((symbol) => holdsData(fields, symbol));
 }
 
-function holdsData(fields: object, key: symbol): boolean {
+function holdsData(fields: object, key: string | symbol): boolean {
   return Object.prototype.propertyIsEnumerable.call(fields, key) && typeof Reflect.get(fields, key) !== 'function';
 }
 
@@ -105,7 +117,8 @@ function isError(value: unknown): value is Error {
   return types.isNativeError(value) || value instanceof Error;
 }
 
-function fieldsOfError(error: Error): Fields {
-  const { name, message, cause, errors } = error as Partial<AggregateError>;
-  return { name, message, cause, errors, ...Object.fromEntries(Object.entries(error)) };
+/** The standard fields of errors are not enumerable. `error` and `suppressed` are those of a SuppressedError. */
+function fieldsOfError(given: Error): Fields {
+  const { name, message, cause, errors, error, suppressed } = given as Error & Fields;
+  return { name, message, cause, errors, error, suppressed, ...Object.fromEntries(Object.entries(given)) };
 }

@@ -17,6 +17,19 @@ export function isObject(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null;
 }
 
+export function classNameOf(instance: object): string {
+  const name: unknown = (instance.constructor as { readonly name?: unknown } | undefined)?.name;
+  return typeof name === 'string' && name !== '' ? name : 'a class';
+}
+
+/** Returns an instance's methods and getters, apart from those of the `Object.prototype` of its VM context. */
+export function inheritedMembersOf(instance: object): [name: string, member: PropertyDescriptor][] {
+  const prototype = Object.getPrototypeOf(instance) as object;
+  if (Object.getPrototypeOf(prototype) === null) return [];
+  const members = Object.entries(Object.getOwnPropertyDescriptors(prototype));
+  return [...members.filter(([name]) => name !== 'constructor'), ...inheritedMembersOf(prototype)];
+}
+
 /** Whether an option counts as not given. JavaScript callers pass null as well as undefined. */
 export function isUnset(value: unknown): value is null | undefined {
   return value === undefined || value === null;

@@ -41,7 +41,8 @@ export function bigintOf(literal: string): bigint | undefined {
   return String(number) === literal && BigInt(number) === integer ? undefined : integer;
 }
 
-function isRoundedFraction(literal: string): boolean {
+/** Whether the literal of a number, other than an integer, has more digits than a JavaScript number holds. */
+export function isRoundedFraction(literal: string): boolean {
   const number = Number(literal);
   if (INTEGER.test(literal) || String(number) === literal) return false;
   if (!Number.isFinite(number)) return true;

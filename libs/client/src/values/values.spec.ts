@@ -48,6 +48,22 @@ class Point {
 
 const ID = 1234567890123456789n;
 
+/** Node 20 has neither of these. */
+const rawJson = Reflect.get(JSON, 'rawJSON') as ((literal: string) => unknown) | undefined;
+const Suppressed = Reflect.get(globalThis, 'SuppressedError') as (new (...given: unknown[]) => Error) | undefined;
+
+class Cart extends Map<string, number> {
+  readonly owner = 'ann';
+}
+
+class Tags extends Set<string> {
+  readonly owner = 'ann';
+}
+
+class Counts extends Map<string, number> {
+  readonly initial = () => 0;
+}
+
 const WHOLE_VALUES: [string, unknown, unknown][] = [
   ['a Set', new Set(['ann', new Set([1])]), ['ann', [1]]],
   [
@@ -62,11 +78,41 @@ const WHOLE_VALUES: [string, unknown, unknown][] = [
   ['an ArrayBuffer', Uint8Array.of(1, 2).buffer, [1, 2]],
   ['a RegExp', /a+/g, '/a+/g'],
   ['an Error', Object.assign(new RangeError('far'), { code: 7 }), { name: 'RangeError', message: 'far', code: 7 }],
+  [
+    'an AggregateError with a cause',
+    new AggregateError([new TypeError('a')], 'all', { cause: new Error('b', { cause: ID }) }),
+    {
+      name: 'AggregateError',
+      message: 'all',
+      errors: [{ name: 'TypeError', message: 'a' }],
+      cause: { name: 'Error', message: 'b', cause: ID },
+    },
+  ],
+  ['a subclass of Map without data of its own', new Counts([['a', 1]]), { a: 1 }],
+  ['a boxed string', Object('ab'), 'ab'],
+  ['an object that only looks like raw JSON', { rawJSON: '1e999' }, { rawJSON: '1e999' }],
   ['an instance with public fields', new Point(1), { x: 1 }],
   ['an object with a hook under a symbol', { id: 1, [Symbol('inspect')]: () => '' }, { id: 1 }],
   ['a bigint', [ID, -ID, 5n, 10n ** 400n], [ID, -ID, 5, 10n ** 400n]],
   ['a number beyond 2^53', [Number(ID), 1e20, 2 ** 53], [Number(ID), 1e20, 2 ** 53]],
 ];
+
+if (rawJson) {
+  const literals = ['9007199254740993', '1.10', '"text"', 'null'];
+  WHOLE_VALUES.push(['raw JSON', literals.map(rawJson), [9007199254740993n, 1.1, 'text', null]]);
+}
+if (Suppressed) {
+  WHOLE_VALUES.push([
+    'a SuppressedError',
+    new Suppressed(new Error('close'), new Error('write'), 'both'),
+    {
+      name: 'SuppressedError',
+      message: 'both',
+      error: { name: 'Error', message: 'close' },
+      suppressed: { name: 'Error', message: 'write' },
+    },
+  ]);
+}
 
 describe.each(WHOLE_VALUES)('%s', (_name, value, arrived) => {
   it('arrives with its content in a payload, a result and the result of a step', async () => {
@@ -100,6 +146,10 @@ const LOSSY_VALUES: [string, unknown][] = [
     ]),
   ],
   ['is an array with a property', Object.assign([1], { total: 1 })],
+  ['is an instance of Cart with a field', new Cart([['tea', 1]])],
+  ['is an instance of Tags with a field', new Tags(['new'])],
+  ['is an instance of Float64Array with a field', Object.assign(Float64Array.of(1), { unit: 'kg' })],
+  ['is an instance of RegExp with a field', Object.assign(/a/, { label: 'letter' })],
 ];
 
 describe.each(LOSSY_VALUES)('a value that %s (%#)', (problem, value) => {
@@ -122,6 +172,18 @@ describe.each(LOSSY_VALUES)('a value that %s (%#)', (problem, value) => {
     ]);
   });
 });
+
+(rawJson ? it : it.skip).each(['0.1234567890123456789', '1e999'])(
+  'the raw JSON %s, which JavaScript would round, is refused in a payload and does not fail a result',
+  async (literal) => {
+    const share = rawJson?.(literal);
+    const report = defineHandler(`report-${randomUUID()}`);
+    expect(() => report.job({ share })).toThrow('payload.share is raw JSON with more digits');
+    const client = new TestClient({ handlers: [report.handler(() => ({ share, total: 1 }))] });
+    expect(await client.run(report.job())).toMatchObject({ total: 1 });
+    expect(warnings).toContainEqual(containing('SYNOD_VALUE_CHANGED: result.share'));
+  },
+);
 
 it('the refusal of a secret payload names none of its keys', () => {
   expect(() => defineHandler('a').job({ hunter2: NaN }, { secretPayload: true })).toThrow(/^payload has a part that/);
@@ -146,6 +208,15 @@ it('a payload that contains itself is refused at once', () => {
   expect(() => defineHandler('a').job(cycle)).toThrow(/^payload can't be written as JSON: [^]*('parent'|cyclic)/);
   cycle['parent'] = new Set([cycle]);
   expect(() => defineHandler('a').job(cycle)).toThrow('payload contains itself');
+});
+
+it('a result with a bigint and an error that contains itself does not fail the job', async () => {
+  const failure = new Error('loop');
+  Object.defineProperty(failure, 'suppressed', { value: failure });
+  const report = defineHandler('cyclic-error');
+  const client = new TestClient({ handlers: [report.handler(() => ({ id: ID, failure }))] });
+  expect(await client.run(report.job())).toEqual({ id: ID, failure: {} });
+  expect(warnings).toEqual([containing('contains itself')]);
 });
 
 it("the types of a handler's payload and result are those that arrive", async () => {

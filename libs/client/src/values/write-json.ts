@@ -6,7 +6,7 @@ import { fieldName, valueChanged, warnOfField, type FieldPath, type Place } from
 import { isOrdinary, jsonFormOf, lossOf, possibleLossOf } from './json-form.js';
 import { isObject, isPlainObject, type Fields } from './plain.js';
 import { bigintOf } from './read-json.js';
-import { textOf } from './text-of.js';
+import { textOf, unlessThrown } from './text-of.js';
 
 /** A field that doesn't arrive with all of its content. */
 export interface Loss {
@@ -83,13 +83,15 @@ export function writeJson(value: unknown, field: string, isSecret = false): Writ
   try {
     return writeUnusual(value);
   } catch (error) {
+    // A value with a bigint has no plain text yet. It too is written with its Sets, Maps and Errors left empty.
+    plainText ??= unlessThrown(() => writeUnusual(value, (unchanged) => unchanged).text);
     if (plainText === undefined)
       throw invalid(field, `can't be written as JSON${isSecret ? '' : `: ${textOf(error)}`}`);
     return { text: plainText, losses: [{ path: [], value, text: CYCLE_IN_COLLECTION }], isUnusual: true };
   }
 }
 
-function writeUnusual(root: unknown): WrittenJson {
+function writeUnusual(root: unknown, formOf = jsonFormOf): WrittenJson {
   const losses: Loss[] = [];
   const paths = new Map<unknown, FieldPath>();
   // Node 20 lacks `JSON.rawJSON`, so a number's literal is written as a marked string, which then loses its quotes.
@@ -104,7 +106,7 @@ function writeUnusual(root: unknown): WrittenJson {
     const loss = isMethod ? undefined : lossOf(given);
     const text = loss ?? possibleLossOf(given);
     if (text !== undefined) losses.push({ path, value: given, text, isUncertain: loss === undefined });
-    const form = jsonFormOf(value);
+    const form = formOf(value);
     if (isObject(form)) paths.set(form, path);
     const literal = exactLiteralOf(form);
     return literal === undefined ? form : marker + literal;
