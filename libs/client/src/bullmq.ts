@@ -1,6 +1,8 @@
 // The package builds this entry point apart from the rest, because only it needs `bullmq`. So this file and the folder
 // `bullmq` may import the client only through `index.js`.
 import * as installedBullmq from 'bullmq';
+import { CLIENT_OPTION_NAMES } from './arguments/client-rules.js';
+import { settingsOf } from './arguments/settings.js';
 import { createBackend } from './bullmq/backend.js';
 import { Connection } from './bullmq/connection.js';
 import { installHooks } from './bullmq/hooks.js';
@@ -35,11 +37,22 @@ export interface UseSynodOptions extends SynodClientOptions {
   readonly bullmq?: object | undefined;
 }
 
+const OPTION_NAMES = [
+  ...CLIENT_OPTION_NAMES,
+  'workerToken',
+  'workerIdentityTokenFile',
+  'prefetch',
+  'limitKey',
+  'sharedQueues',
+  'bullmq',
+];
+
 /**
  * Makes every `Queue`, `Worker`, `QueueEvents` and `FlowProducer` that this process creates from now on use Synod instead
  * of Redis. Nothing connects to their `connection`. Needs BullMQ 6.
  */
-export function useSynod({ bullmq = installedBullmq, ...options }: UseSynodOptions = {}): void {
+export function useSynod(given: UseSynodOptions = {}): void {
+  const { bullmq = installedBullmq, ...options } = settingsOf(given, 'options', OPTION_NAMES);
   const library = bullmq as typeof installedBullmq;
   if (typeof library.setDefaultBackendFactory !== 'function') {
     throw new TypeError('useSynod() needs BullMQ 6, which has pluggable backends: upgrade the package bullmq');

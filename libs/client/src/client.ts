@@ -18,12 +18,7 @@ import {
 } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
 import { refuseUnset, rejectBadArguments, throwOnBadArguments, type MethodRules } from './arguments/check-arguments.js';
-import {
-  CLIENT_CALLS,
-  CLIENT_CALLS_WITHOUT_PROMISE,
-  checkClientOptions,
-  checkSecurityOptions,
-} from './arguments/client-rules.js';
+import { CLIENT_CALLS, CLIENT_CALLS_WITHOUT_PROMISE, checkClientOptions } from './arguments/client-rules.js';
 import { AccessClient } from './admin/access.js';
 import { addressesOr } from './connection/addresses.js';
 import { allJobsOf, stepJobsOf } from './specs/inner-jobs.js';
@@ -298,7 +293,6 @@ export class SynodClient {
     { time = systemTime, channels, minTryMs, identity, isAdapter = false }: SynodClientModules = {},
   ) {
     checkClientOptions(options);
-    checkSecurityOptions(options.security ?? undefined);
     this.checkAnswer = isAdapter ? (_specs, submitted) => submitted : refuseOwnDuplicate;
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
     this.submitMiddleware = checkedMiddleware('submitMiddleware', options.submitMiddleware);

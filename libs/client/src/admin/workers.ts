@@ -1,7 +1,7 @@
 import { callUnary } from '@synod/rpc';
 import { readWorker, writeSetWorkerSchedulingRequest } from '@synod/wire';
 import type { CallOptions, Calls } from '../connection/calls.js';
-import { checked } from '../convert/checks.js';
+import { checked, fieldsOf } from '../convert/checks.js';
 import { clientError } from '../errors.js';
 import type { Worker } from '../generated/api-types.js';
 import { wholeList } from '../connection/whole-list.js';
@@ -53,6 +53,7 @@ export async function setWorkerScheduling(
   change: WorkerSchedulingChange,
   options: CallOptions,
 ): Promise<void> {
-  const request = writeSetWorkerSchedulingRequest(checked('SetWorkerSchedulingRequest', { ...change, workerId }));
+  const fields = fieldsOf('SetWorkerSchedulingRequest', change, 'change');
+  const request = writeSetWorkerSchedulingRequest(checked('SetWorkerSchedulingRequest', { ...fields, workerId }));
   await calls.write(({ workers }, once) => callUnary(workers, 'setWorkerScheduling', request, once), options);
 }

@@ -3,16 +3,18 @@
 import { invalid } from '../errors.js';
 import { isObject, isUnset } from '../values/plain.js';
 import { refusedValue } from '../values/text-of.js';
+import { refuseBuiltIn, settingsOf } from './settings.js';
 
 /**
- * Checks one argument. For an object of options, `~options` carries their names, and doesn't exist at run time.
+ * Checks one argument. The rule for an object of options returns them as a plain object, which the method gets instead.
+ * `~options` carries their names, and doesn't exist at run time.
  * @throws SynodClientError `invalidArgument`
  */
-export type ArgumentRule<Name extends PropertyKey> = ((value: unknown) => void) & {
+export type ArgumentRule<Name extends PropertyKey> = Check & {
   readonly '~options'?: Readonly<Record<Name, true>>;
 };
 
-type Check = (value: unknown) => void;
+type Check = (value: unknown) => object | void;
 
 /** A rule for each argument of each of the methods. The compiler demands a rule for a new method or option. */
 export type MethodRules<Api, Method extends keyof Api = keyof Api> = {
@@ -21,7 +23,7 @@ export type MethodRules<Api, Method extends keyof Api = keyof Api> = {
     : never;
 };
 
-type Kind = 'string' | 'key' | 'number' | 'boolean' | 'function' | 'object' | 'list' | 'signal' | 'any';
+type Kind = 'string' | 'key' | 'number' | 'boolean' | 'function' | 'object' | 'bytes' | 'list' | 'signal' | 'any';
 
 const KINDS: Readonly<Record<Kind, { readonly form: string; readonly accepts: (value: unknown) => boolean }>> = {
   string: { form: 'a string', accepts: (value) => typeof value === 'string' },
@@ -33,6 +35,7 @@ const KINDS: Readonly<Record<Kind, { readonly form: string; readonly accepts: (v
   boolean: { form: 'true or false', accepts: (value) => typeof value === 'boolean' },
   function: { form: 'a function', accepts: (value) => typeof value === 'function' },
   object: { form: 'an object', accepts: (value) => isObject(value) && !Array.isArray(value) },
+  bytes: { form: 'a Uint8Array', accepts: (value) => ArrayBuffer.isView(value) },
   list: { form: 'a list', accepts: Array.isArray },
   signal: { form: 'an AbortSignal', accepts: (value) => isObject(value) && 'aborted' in value },
   any: { form: 'anything', accepts: () => true },
@@ -56,19 +59,24 @@ export function options<Name extends string>(
   hintFor: (name: string) => string | undefined = () => undefined,
 ): ArgumentRule<Name> {
   const known = new Map(Object.entries<Kind>(kinds));
+  const names = [...known.keys()];
   return (given) => {
-    if (given === undefined) return;
-    checkKind('options', 'object', given);
+    if (given === undefined) return undefined;
     if (KINDS.signal.accepts(given)) throw invalid('options', 'is an AbortSignal: write { signal }');
-    for (const [name, value] of Object.entries(given as object)) {
+    if (!KINDS.object.accepts(given)) throw wrongKind('options', 'object', given);
+    const settings = settingsOf(given as Record<string, unknown>, 'options', names);
+    for (const [name, value] of Object.entries(settings)) {
       if (isUnset(value)) continue;
       const kind = known.get(name);
       if (kind === undefined) {
         const inMs = known.has(`${name}Ms`) ? `write ${name}Ms, in milliseconds` : undefined;
-        throw invalid(name, `is not an option here: ${inMs ?? hintFor(name) ?? `use ${[...known.keys()].join(', ')}`}`);
+        throw invalid(name, `is not an option here: ${inMs ?? hintFor(name) ?? `use ${names.join(', ')}`}`);
       }
       checkKind(name, kind, value);
+      // A callback may be a method of the instance that was copied.
+      if (kind === 'function' && settings !== given) settings[name] = (value as () => unknown).bind(given);
     }
+    return settings;
   };
 }
 
@@ -105,7 +113,10 @@ function checkMethods(owner: object, rules: Rules, refuse: (error: Error) => unk
     const method = Reflect.get(owner, name) as (...given: unknown[]) => unknown;
     Reflect.set(owner, name, function checkedMethod(this: unknown, ...given: unknown[]) {
       try {
-        for (let index = 0; index < argumentRules.length; index += 1) argumentRules[index]?.(given[index]);
+        for (let index = 0; index < argumentRules.length; index += 1) {
+          const settings = argumentRules[index]?.(given[index]);
+          if (settings) given[index] = settings;
+        }
         refuseSurplus(name, argumentRules.length, given[argumentRules.length]);
       } catch (error) {
         return refuse(error as Error);
@@ -125,10 +136,13 @@ export function refuseSurplus(method: string, count: number, surplus: unknown): 
 }
 
 function checkKind(name: string, kind: Kind, value: unknown): void {
-  const { form, accepts } = KINDS[kind];
-  if (accepts(value)) return;
+  if (!KINDS[kind].accepts(value)) throw wrongKind(name, kind, value);
+  if (kind === 'object') refuseBuiltIn(value as object, name);
+}
+
+function wrongKind(name: string, kind: Kind, value: unknown): Error {
   // The content of an object, and any text, may be secret.
   const shown =
     isObject(value) || typeof value === 'string' ? `a value of the type ${typeof value}` : refusedValue(value);
-  throw invalid(name, value === undefined ? 'is missing' : `must be ${form}, not ${shown}`);
+  return invalid(name, value === undefined ? 'is missing' : `must be ${KINDS[kind].form}, not ${shown}`);
 }

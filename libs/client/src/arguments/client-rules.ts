@@ -20,6 +20,8 @@ const CLIENT_OPTIONS = {
   submitMiddleware: 'any',
 } as const;
 
+export const CLIENT_OPTION_NAMES = Object.keys(CLIENT_OPTIONS);
+
 /** Advice for options that users expect from other libraries, or from the Python worker. */
 const HINTS: ReadonlyMap<string, string> = new Map([
   ['address', "write addresses: ['host:port']"],

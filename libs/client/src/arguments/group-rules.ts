@@ -13,7 +13,7 @@ const PAUSE = { forMs: 'number', reason: 'string', ...CALL } as const;
 function withoutKey<Name extends string>(callForKey: string, rule: ArgumentRule<Name>): ArgumentRule<Name> {
   return (given) => {
     if (given !== undefined) refuseKey(given, callForKey);
-    rule(given);
+    return rule(given);
   };
 }
 
@@ -95,7 +95,7 @@ export const NOTIFICATION_CALLS = {
 } as const;
 
 export const BUNDLE_CALLS = {
-  upload: [needed('archive', 'object'), CALL_OPTIONS],
+  upload: [needed('archive', 'bytes'), CALL_OPTIONS],
   download: [needed('sha256'), CALL_OPTIONS],
 } as const;
 

@@ -1,5 +1,6 @@
 import { messageShape, TOKEN_FIELDS, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
+import { settingsOf } from '../arguments/settings.js';
 import { invalid, SynodClientError } from '../errors.js';
 import { isObject, isPlainObject, isUnset, type Fields } from '../values/plain.js';
 import { refusedValue } from '../values/text-of.js';
@@ -73,7 +74,9 @@ export function checkKeyFilter(filter: object, path = ''): void {
 export function checked<Given extends object>(message: string, given: Given, path = ''): Given {
   if (FILTER_MESSAGES.has(message)) checkKeyFilter(given, path);
   const known = checksOf(message);
-  const fields = isPlainObject(given) ? given : withGetters(given, known.keys());
+  const fields = (
+    isPlainObject(given) ? given : settingsOf(given, path.slice(0, -1) || 'request', known.keys())
+  ) as Fields;
   const copy: Record<string, unknown> = {};
   for (const name in fields) {
     const value = fields[name];
@@ -85,11 +88,24 @@ export function checked<Given extends object>(message: string, given: Given, pat
   return copy as Given;
 }
 
-/** Returns the fields of a class instance, including those of `names` that its class provides. */
-function withGetters(instance: object, names: Iterable<string>): Fields {
-  const fields: Record<string, unknown> = { ...instance };
-  for (const name of names) fields[name] ??= (instance as Fields)[name];
-  return fields;
+const fieldNames = new Map<string, readonly string[]>();
+
+export function fieldNamesOf(message: string): readonly string[] {
+  let names = fieldNames.get(message);
+  if (names === undefined) {
+    names = messageShape(message).fields.map(({ name }) => name);
+    fieldNames.set(message, names);
+  }
+  return names;
+}
+
+/**
+ * Returns the caller's object for a proto message as a plain object. Call it before you spread that object, which
+ * would drop its getters and inherited fields.
+ * @throws SynodClientError `invalidArgument`
+ */
+export function fieldsOf<Given>(message: string, given: Given, field: string): Given {
+  return settingsOf(given, field, fieldNamesOf(message));
 }
 
 function checksOf(message: string): ReadonlyMap<string, Check> {

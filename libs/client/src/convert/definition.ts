@@ -3,12 +3,12 @@ import type { Definition, DefinitionChange, DefinitionKind, ShownDefinition } fr
 import { setNotificationRequest, type NotificationSpec } from '../admin/notifications.js';
 import { setQueueRequest } from '../admin/queues.js';
 import { setWorkdaysRequest } from '../schedules/workdays.js';
-import { checked, invalid, required, within } from './checks.js';
+import { checked, fieldsOf, invalid, within } from './checks.js';
 import { scheduleSpecOf, scheduleSpecToWire } from './schedule.js';
 
 /** Converts a definition to its protobuf form. @throws SynodClientError `invalidArgument` */
 export function definitionToWire(definition: Definition): WireDefinitionInput {
-  const { schedule, queue, workdays, notification, ...rest } = required(definition, 'definition');
+  const { schedule, queue, workdays, notification, ...rest } = fieldsOf('Definition', definition, 'definition');
   const common = checked('Definition', rest);
   const { name } = common;
   if ([schedule, queue, workdays, notification].filter((spec) => spec !== undefined).length !== 1)

@@ -2,6 +2,7 @@
 // and a Map becomes empty. These functions refuse such values. They also copy the values, because a request may be
 // encoded later, or again for a retry.
 import { types } from 'node:util';
+import { settingsOf } from '../arguments/settings.js';
 import { invalid } from '../errors.js';
 import { isObject } from '../values/plain.js';
 import { refusedValue, unlessThrown } from '../values/text-of.js';
@@ -28,6 +29,6 @@ export function givenBytes(value: unknown, path: string, name: string): Uint8Arr
 
 /** Returns the entries of a map field. @throws SynodClientError `invalidArgument` */
 export function givenEntries(map: unknown, field: string): [string, unknown][] {
-  if (isObject(map) && !(Symbol.iterator in map)) return Object.entries(map);
+  if (isObject(map) && !(Symbol.iterator in map)) return Object.entries(settingsOf(map, field));
   throw invalid(field, 'must be a plain object: for a Map or a list of pairs, give Object.fromEntries(entries)');
 }

@@ -1,7 +1,7 @@
 import type { GivenParameter } from '@synod/wire';
 import type { Parameter } from '../generated/api-types.js';
 import type { ParameterValues } from '../types.js';
-import { invalid, required } from './checks.js';
+import { fieldsOf, invalid, required } from './checks.js';
 import { givenEntries } from './loose-fields.js';
 
 /** Converts the defaults and allowed values of parameters to text. @throws SynodClientError `invalidArgument` */
@@ -9,7 +9,7 @@ export function givenParameters(params: readonly Parameter[]): readonly GivenPar
   if (!Array.isArray(params)) throw invalid('params', "must be a list, such as [{ name: 'region', default: 'eu' }]");
   return params.map((parameter: Parameter, index) => {
     const field = `params[${index}]`;
-    const { default: fallback, enum: choices = [], ...others } = required(parameter, field);
+    const { default: fallback, enum: choices = [], ...others } = fieldsOf('Parameter', parameter, field);
     if (!Array.isArray(choices)) throw invalid(`${field}.enum`, 'must be a list');
     return {
       ...others,

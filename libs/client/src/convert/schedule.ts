@@ -16,18 +16,21 @@ import type {
   ScheduleTiming,
 } from '../schedules/schedule-types.js';
 import { refuseUnset } from '../arguments/check-arguments.js';
+import { settingsOf } from '../arguments/settings.js';
 import { isObject, withoutUnset } from '../values/plain.js';
-import { checked, invalid, required, within } from './checks.js';
+import { checked, fieldNamesOf, invalid, required, within } from './checks.js';
 import { givenParameters } from './parameters.js';
 import { givenSpec, withTask } from './spec.js';
 import { withoutTrace } from './trace-labels.js';
 
+const TIMING_FIELDS = ['cron', 'timeZone', 'dst', 'everyMs', 'offsetMs'];
+const SCHEDULE_FIELDS = [...fieldNamesOf('ScheduleSpec'), ...TIMING_FIELDS];
 const NEVER_FIRES = 'make a schedule that never fires by itself';
 const UNSET_TIMING = { cron: NEVER_FIRES, everyMs: NEVER_FIRES, timing: NEVER_FIRES };
 
 /** Converts a schedule to its protobuf form. @throws SynodClientError `invalidArgument` */
 export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): WireScheduleSpecInput {
-  const { timing, job, params, ...rules } = withNestedTiming(required(spec, 'spec'));
+  const { timing, job, params, ...rules } = withNestedTiming(settingsOf(spec, 'spec', SCHEDULE_FIELDS));
   const given = {
     ...rules,
     timing: givenTiming(timing),
@@ -70,7 +73,7 @@ export function timingToWire(timing: ScheduleTiming): WireTimingInput {
 }
 
 function givenTiming(given: ScheduleTiming | OnRequest): GivenTiming {
-  const timing = withoutUnset(required(given, 'timing'));
+  const timing = withoutUnset(settingsOf(given, 'timing', [...TIMING_FIELDS, 'onRequest']));
   if ('onRequest' in timing) return checked('Timing', timing, 'timing.');
   if (!('cron' in timing)) return { interval: checked('IntervalTiming', timing, 'timing.') };
   const { cron: expression, ...rest } = timing;

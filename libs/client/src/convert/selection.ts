@@ -1,5 +1,5 @@
 import { emptyConditionsOf, hasCondition } from '@synod/wire';
-import { checked, invalid, required } from './checks.js';
+import { checked, fieldsOf, invalid, required } from './checks.js';
 
 interface Selection {
   readonly jobIds?: readonly string[] | undefined;
@@ -13,8 +13,8 @@ interface Selection {
  */
 export function checkedSelection<Given extends Selection>(message: string, given: Given): Given {
   const selection = checked(message, required(given, 'selection'));
-  // Only the original has the undefined fields, and only the copy has the values of a class's getters.
-  const [empty] = emptyConditionsOf({ ...given.filter, ...selection.filter });
+  // The checked copy lacks the undefined fields.
+  const [empty] = emptyConditionsOf(fieldsOf('JobFilter', given.filter ?? {}, 'filter'));
   if (empty !== undefined) {
     throw invalid(
       `filter.${empty}`,

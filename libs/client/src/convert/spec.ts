@@ -4,7 +4,7 @@ import type { Job, StepSpec, WorkflowTaskSpec } from '../generated/api-types.js'
 import { HAS_DEFAULT_DUPLICATE_POLICY } from '../submit/job-options.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
 import { inputText } from '../values/write-json.js';
-import { checked, invalid, required, within } from './checks.js';
+import { checked, fieldsOf, invalid, required, within } from './checks.js';
 import { givenParameters, givenValues } from './parameters.js';
 
 /**
@@ -30,7 +30,7 @@ export function specsToWire(specs: readonly JobSpec[]): WireJobSpecInput[] {
  * @throws SynodClientError `invalidArgument`
  */
 export function givenSpec(spec: JobSpec): GivenJobSpec {
-  const given: Writable<GivenJobSpec> = checked('JobSpec', expandShorthands(required(spec, 'spec')));
+  const given: Writable<GivenJobSpec> = checked('JobSpec', expandShorthands(fieldsOf('JobSpec', spec, 'spec')));
   if (HAS_DEFAULT_DUPLICATE_POLICY in spec && given.uniqueKey === undefined) {
     delete given.onDuplicate;
     delete given.maxDelayMs;
@@ -45,12 +45,14 @@ export function givenSpec(spec: JobSpec): GivenJobSpec {
   return given;
 }
 
-function givenWorkflow(workflow: WorkflowTaskSpec): GivenJobSpec['workflow'] {
-  const { steps } = required(workflow, 'workflow');
+function givenWorkflow(task: WorkflowTaskSpec): GivenJobSpec['workflow'] {
+  const workflow = fieldsOf('WorkflowTask', task, 'workflow');
+  const { steps } = workflow;
   if (!Array.isArray(steps)) throw invalid('workflow.steps', 'must be a list');
-  const given = steps.map((step: StepSpec, index) => {
+  const given = steps.map((listed: StepSpec, index) => {
     const field = `workflow.steps[${index}]`;
-    if (required(step, field).items?.length === 0) throw invalid(`${field}.items`, 'is empty: leave the step out');
+    const step = fieldsOf('Step', listed, field);
+    if (step.items?.length === 0) throw invalid(`${field}.items`, 'is empty: leave the step out');
     return { ...step, job: within(`${field}.job`, () => givenSpec(step.job)) };
   });
   return { ...workflow, steps: given };
@@ -86,7 +88,7 @@ function withPayload(task: HandlerTaskSpec): GivenHandlerTask {
   if (task.json === undefined) return task;
   if (task.payload !== undefined) throw invalid('handler.json', 'excludes `payload`: give one of them');
   const text = inputText(task.json, 'handler.json', task.secretPayload);
-  return Object.assign({}, task, { json: undefined, payload: Buffer.from(text) });
+  return Object.assign({}, fieldsOf('HandlerTask', task, 'handler'), { json: undefined, payload: Buffer.from(text) });
 }
 
 /** Converts a spec from a coordinator. Fields at their default are omitted, except for the queue. */

@@ -1,7 +1,7 @@
 import { callUnary } from '@synod/rpc';
 import { readGetJobLinesResponse, writeGetJobLinesRequest } from '@synod/wire';
 import type { CallOptions, Calls } from '../connection/calls.js';
-import { checked } from '../convert/checks.js';
+import { checked, fieldsOf } from '../convert/checks.js';
 import type { JobLines, LinesQuery, LogSpan } from '../generated/api-types.js';
 
 const EMPTY: LogSpan = { from: 0, to: 0, sizeBytes: 0, truncated: false };
@@ -17,7 +17,8 @@ export async function getLines(
   query: LinesQuery,
   options: CallOptions,
 ): Promise<JobLines> {
-  const request = writeGetJobLinesRequest(checked('GetJobLinesRequest', { ...query, jobId }));
+  const fields = fieldsOf('GetJobLinesRequest', query, 'query');
+  const request = writeGetJobLinesRequest(checked('GetJobLinesRequest', { ...fields, jobId }));
   const response = await calls.withFailover(({ jobs }, once) => callUnary(jobs, 'getJobLines', request, once), {
     ...options,
     enoughMs: ENOUGH_MS,

@@ -13,7 +13,7 @@ import type { WireBackfillScheduleResponse, WireTriggerScheduleResponse } from '
 import { rejectBadArguments, throwOnBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { SCHEDULE_CALLS, SCHEDULE_ITERATORS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls, Once } from '../connection/calls.js';
-import { checked } from '../convert/checks.js';
+import { checked, fieldsOf } from '../convert/checks.js';
 import { givenValues } from '../convert/parameters.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from '../convert/schedule.js';
 import { warningsField } from '../convert/warnings.js';
@@ -210,7 +210,7 @@ export class Schedules {
     const request = writeBackfillScheduleRequest(
       checked('BackfillScheduleRequest', {
         scheduleId,
-        ...span,
+        ...fieldsOf('BackfillScheduleRequest', span, 'span'),
         overlap: span.overlap ?? 'bufferAll',
         params: givenValues(span.params ?? {}, 'params'),
         idempotencyKey,
@@ -266,7 +266,7 @@ export class Schedules {
    * a day again makes such runs outdated, and `backfill` with `downstream` repeats them.
    */
   async dependents(scheduleId: string, days: DependentsQuery = {}, options: CallOptions = {}): Promise<Dependents> {
-    const request = checked('GetDependentsRequest', { scheduleId, ...days });
+    const request = checked('GetDependentsRequest', { scheduleId, ...fieldsOf('GetDependentsRequest', days, 'days') });
     const response = await this.calls.withFailover(
       ({ schedules }, once) => callUnary(schedules, 'getDependents', request, once),
       options,
@@ -279,7 +279,10 @@ export class Schedules {
    * is today and the 30 days before.
    */
   async days(scheduleId: string, days: DaysQuery = {}, options: CallOptions = {}): Promise<ScheduleDays> {
-    const request = checked('ListScheduleDaysRequest', { scheduleId, ...days });
+    const request = checked('ListScheduleDaysRequest', {
+      scheduleId,
+      ...fieldsOf('ListScheduleDaysRequest', days, 'days'),
+    });
     const response = await this.calls.withFailover(
       ({ schedules }, once) => callUnary(schedules, 'listScheduleDays', request, once),
       options,

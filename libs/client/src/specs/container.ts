@@ -1,3 +1,4 @@
+import { fieldsOf } from '../convert/checks.js';
 import type { ExecTaskSpec } from '../generated/api-types.js';
 
 /**
@@ -8,5 +9,5 @@ import type { ExecTaskSpec } from '../generated/api-types.js';
  * await client.submit({ exec: container('ghcr.io/acme/report:1.4', { args: ['--month', '12'] }) });
  */
 export function container(image: string, options: Partial<Omit<ExecTaskSpec, 'image'>> = {}): ExecTaskSpec {
-  return { command: '', ...options, image };
+  return { command: '', ...fieldsOf('ExecTask', options, 'options'), image };
 }

@@ -1,3 +1,4 @@
+import { settingsOf } from '../arguments/settings.js';
 import { invalid } from '../convert/checks.js';
 import type { JobSpec, ParameterValue } from '../types.js';
 import { isPlainObject, isUnset, withoutUnset } from '../values/plain.js';
@@ -22,7 +23,7 @@ export function withNesting(step: string, job: JobSpec, nesting: Nesting): JobSp
   const { result, maxRunning } = nesting;
   const paths = new Map(Object.entries(job.workflow.paramPaths ?? {}));
   const values = new Map(Object.entries(job.paramValues ?? {}));
-  for (const [name, source] of Object.entries(nesting.with ?? {})) {
+  for (const [name, source] of Object.entries(settingsOf(nesting.with ?? {}, 'with'))) {
     paths.delete(name);
     values.delete(name);
     if (typeof source === 'string') paths.set(name, source);

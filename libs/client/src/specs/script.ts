@@ -1,3 +1,4 @@
+import { fieldsOf } from '../convert/checks.js';
 import type { ExecTaskSpec } from '../generated/api-types.js';
 
 /**
@@ -8,5 +9,5 @@ import type { ExecTaskSpec } from '../generated/api-types.js';
  * await client.submit({ exec: script('pg_dump shop > shop.sql\ngzip shop.sql', { cwd: '/srv/backups' }) });
  */
 export function script(text: string, options: Omit<ExecTaskSpec, 'command' | 'script'> = {}): ExecTaskSpec {
-  return { ...options, command: '', script: text };
+  return { ...fieldsOf('ExecTask', options, 'options'), command: '', script: text };
 }

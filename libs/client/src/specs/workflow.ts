@@ -1,8 +1,9 @@
 import { refuseSurplus } from '../arguments/check-arguments.js';
+import { settingsOf } from '../arguments/settings.js';
 import type { SynodClient } from '../client.js';
-import { invalid } from '../convert/checks.js';
+import { fieldNamesOf, fieldsOf, invalid } from '../convert/checks.js';
 import type { JobOptions, StepSpec, WaitTaskSpec, WorkflowTaskSpec } from '../generated/api-types.js';
-import { mergedOptions, snapshotOf } from '../submit/job-options.js';
+import { JOB_OPTION_NAMES, mergedOptions, snapshotOf } from '../submit/job-options.js';
 import { JobFailedError } from '../jobs/job-result.js';
 import type { JobSpec, NeededEnd, ParameterValue } from '../types.js';
 import { inputText } from '../values/write-json.js';
@@ -124,6 +125,8 @@ type NestedJob<Inner, Options> = {
 /** The options of a workflow as a whole, and the environment that the commands of its steps inherit. */
 export interface WorkflowOptions extends JobOptions, Omit<WorkflowTaskSpec, 'steps' | 'paramPaths' | 'result'> {}
 
+const STEP_OPTION_NAMES = [...fieldNamesOf('Step'), 'ignore', 'with', 'result', 'maxRunning'];
+
 /** An immutable workflow builder. Each call to `step` returns a new builder. */
 export class Workflow<Results = object> {
   constructor(
@@ -148,8 +151,13 @@ export class Workflow<Results = object> {
   ): Workflow<Results & { readonly [Key in Name]: StepResult<Spec, Options> }>;
   step(name: string, job: JobSpec | Builder, options?: PlainOptions & Nesting, surplus?: unknown): unknown {
     refuseSurplus('step', 3, surplus);
-    const { with: sources, result, maxRunning, ...stepOptions } = options ?? {};
-    const spec = isBuilder(job) ? job.job() : snapshotOf(job);
+    const {
+      with: sources,
+      result,
+      maxRunning,
+      ...stepOptions
+    } = settingsOf(options ?? {}, 'options', STEP_OPTION_NAMES);
+    const spec = isBuilder(job) ? job.job() : snapshotOf(fieldsOf('JobSpec', job, 'job'));
     const step = stepOf(name, withNesting(name, spec, { with: sources, result, maxRunning }), stepOptions);
     return new Workflow(this.options, [...this.steps, step]);
   }
@@ -207,7 +215,7 @@ function isBuilder(job: JobSpec | Builder): job is Builder {
 
 /** Starts building a workflow. `options` apply to the workflow as a whole. */
 export function workflow(options: WorkflowOptions = {}): Workflow {
-  return new Workflow(snapshotOf(options), []);
+  return new Workflow(snapshotOf(settingsOf(options, 'options', JOB_OPTION_NAMES)), []);
 }
 
 /**
@@ -252,7 +260,7 @@ export function waitForRun(
   options?: Pick<WaitTaskSpec, 'daysBefore' | 'timeoutMs'>,
 ): JobSpec & { readonly '~result'?: RunWaitResult };
 export function waitForRun(schedule: string, options: WaitTaskSpec = {}): JobSpec {
-  return { wait: { schedule, ...options } };
+  return { wait: { schedule, ...fieldsOf('WaitTask', options, 'options') } };
 }
 
 interface PlainOptions {
@@ -266,7 +274,9 @@ interface PlainOptions {
 
 function stepOf(name: string, job: JobSpec, { needs, forEach, ...rest }: PlainOptions): BuiltStep {
   const listedEnd: NeededEnd = rest.always ? 'finished' : 'succeeded';
-  const ends = Array.isArray(needs) ? Object.fromEntries(needs.map((step: string) => [step, listedEnd])) : { ...needs };
+  const ends = Array.isArray(needs)
+    ? Object.fromEntries(needs.map((step: string) => [step, listedEnd]))
+    : { ...settingsOf(needs ?? {}, 'needs') };
   const step = { ...rest, name, job, needs: needs ? (ends as Record<string, NeededEnd>) : undefined };
   if (forEach === undefined) return step;
   if (typeof forEach === 'string') return { ...step, forEach };

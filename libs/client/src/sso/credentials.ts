@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { usesTls, type RpcSecurity } from '@synod/rpc';
+import { checkSecurityOptions } from '../arguments/client-rules.js';
 import { Calls, type UnavailableNotice } from '../connection/calls.js';
 import { Channels, type ClientSecurity } from '../connection/channels.js';
 import { clientError } from '../errors.js';
@@ -35,7 +36,8 @@ const sharedSessions = new Map<string, IdentitySession>();
  * program without any credentials uses the token of a local cluster.
  */
 export function credentialsOf(addresses: readonly string[], options: CredentialOptions, own?: Identity): Credentials {
-  const security = { insecure: false, ...options.security };
+  const given = checkSecurityOptions(options.security ?? {}) as ClientSecurity;
+  const security = { insecure: false, ...given };
   const { SYNOD_TOKEN, SYNOD_IDENTITY_TOKEN_FILE } = process.env;
   const isGiven = options.token !== undefined || options.identityTokenFile !== undefined;
   const token = isGiven ? options.token : SYNOD_TOKEN || undefined;

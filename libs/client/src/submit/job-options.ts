@@ -1,5 +1,6 @@
 import { types } from 'node:util';
-import { required } from '../convert/checks.js';
+import { settingsOf } from '../arguments/settings.js';
+import { fieldNamesOf } from '../convert/checks.js';
 import type { JobOptions } from '../generated/api-types.js';
 import { copyOfPayload } from '../values/payload-copies.js';
 import { isPlainObject, isUnset, withoutUnset, type Fields } from '../values/plain.js';
@@ -11,12 +12,15 @@ import { refuseLosses, writeJson } from '../values/write-json.js';
  */
 export const HAS_DEFAULT_DUPLICATE_POLICY = Symbol.for('synod.hasDefaultDuplicatePolicy');
 
+/** The options of a job from a handler definition or a workflow builder. */
+export const JOB_OPTION_NAMES = [...fieldNamesOf('JobSpec'), ...fieldNamesOf('WorkflowTask'), 'secretPayload'];
+
 /**
- * Returns a deep copy of `defaults`, in which `overrides` replace the options of the same name. An option that is
+ * Returns a deep copy of `defaults`, in which `options` replace those of the same name. An option that is
  * undefined or null counts as not given, so its default stays.
  */
-export function mergedOptions<Options extends JobOptions>(defaults: Options, overrides: Options | undefined): Options {
-  if (overrides) required(overrides, 'options');
+export function mergedOptions<Options extends JobOptions>(defaults: Options, options: Options | undefined): Options {
+  const overrides = options ? settingsOf(options, 'options', JOB_OPTION_NAMES) : undefined;
   const merged: Record<string | symbol, unknown> = {};
   for (const [name, value] of Object.entries(defaults)) {
     if (!isUnset(value)) merged[name] = snapshotOf(value);

@@ -2,7 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { CAPACITY_MAX } from '@synod/wire';
 import type { ArgumentRule } from '../arguments/check-arguments.js';
-import { checkSecurityOptions, checkStopOptions, checkWorkerOptions } from '../arguments/client-rules.js';
+import { checkStopOptions, checkWorkerOptions } from '../arguments/client-rules.js';
+import { settingsOf } from '../arguments/settings.js';
 import { addressesOr } from '../connection/addresses.js';
 import { callGuarded } from '../callbacks.js';
 import type { ClientSecurity } from '../connection/channels.js';
@@ -104,7 +105,6 @@ export class SynodWorker {
 
   constructor(options: SynodWorkerOptions) {
     (checkWorkerOptions satisfies ArgumentRule<keyof SynodWorkerOptions>)(options);
-    checkSecurityOptions(options.security ?? undefined);
     this.workerId = options.workerId ?? `${hostname()}-${randomUUID().slice(0, 8)}`;
     this.hooks = new ProcessHooks(options.onStart, options.onStop);
     const addresses = addressesOr(options.addresses);
@@ -116,8 +116,8 @@ export class SynodWorker {
       security: this.credentials.security,
       capacity: options.capacity ?? DEFAULT_CAPACITY,
       prefetch: options.prefetch ?? undefined,
-      labels: options.labels ?? {},
-      resources: options.resources,
+      labels: settingsOf(options.labels ?? {}, 'labels'),
+      resources: options.resources && settingsOf(options.resources, 'resources'),
       keep: options.keep && checked('KeepPolicy', options.keep, 'keep.'),
       handlers: withMiddleware(handlersByName(options.handlers), options.middleware),
       submitMiddleware: checkedMiddleware('submitMiddleware', options.submitMiddleware),

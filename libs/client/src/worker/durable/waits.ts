@@ -18,6 +18,7 @@ import type {
   WireSelectInput,
   WireSignalWaitInput,
 } from '@synod/wire';
+import { settingsOf } from '../../arguments/settings.js';
 import { specToWire } from '../../convert/spec.js';
 import type { JobState } from '../../generated/api-types.js';
 import { parseResult } from '../../jobs/job-result.js';
@@ -60,7 +61,8 @@ export function checkOptionNames(owner: string, options: unknown, known: readonl
   if (!isObject(options) || Array.isArray(options)) {
     throw new DurableStepError(`the options of ${owner} must be like { ${known[0]} }`);
   }
-  const unknownName = Object.keys(options).find((name) => !known.includes(name));
+  const settings = refuseIfInvalid(`an argument of ${owner}`, () => settingsOf(options, 'options', known));
+  const unknownName = Object.keys(settings).find((name) => !known.includes(name));
   if (unknownName === undefined) return;
   throw new DurableStepError(`${owner} has the unknown option ${unknownName}: use ${known.join(' or ')}`);
 }

@@ -1,8 +1,9 @@
 import { invalid } from '../../convert/checks.js';
 import { refuseSurplus } from '../../arguments/check-arguments.js';
+import { settingsOf } from '../../arguments/settings.js';
 import type { Writable } from '../../convert/spec.js';
 import type { JobOptions } from '../../generated/api-types.js';
-import { mergedOptions, snapshotOf } from '../../submit/job-options.js';
+import { JOB_OPTION_NAMES, mergedOptions, snapshotOf } from '../../submit/job-options.js';
 import type { HandlerJob } from '../../types.js';
 import type { AsJson } from '../../values/as-json.js';
 import { placeInHandler, type Place } from '../../values/field-warnings.js';
@@ -60,6 +61,8 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
   ): NamedHandler;
 }
 
+const HANDLER_OPTION_NAMES = [...JOB_OPTION_NAMES, 'payload', 'result'];
+
 const jsonHandlers = new WeakSet<Handler>();
 
 /** A schema that accepts any value. */
@@ -84,8 +87,10 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
 ): HandlerDefinition<Payload, Result, Input>;
 export function defineHandler<Payload, Result, Input>(
   name: string,
-  { payload: schema = ANY, result: resultSchema = ANY, ...given }: HandlerOptions<Payload, Result, Input> = {},
+  handlerOptions: HandlerOptions<Payload, Result, Input> = {},
 ): HandlerDefinition<Payload, Result, Input> {
+  const settings = settingsOf(handlerOptions, 'options', HANDLER_OPTION_NAMES);
+  const { payload: schema = ANY, result: resultSchema = ANY, ...given } = settings;
   const defaults: HandlerJobOptions = snapshotOf(given);
   return {
     name,
