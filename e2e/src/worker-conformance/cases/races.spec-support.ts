@@ -74,6 +74,18 @@ export const RACE_CASES = {
     },
   },
 
+  blockingStep: {
+    claim: 'a wait begins before a step that blocks its thread, and wins if it ends during that step',
+    async check(fixture) {
+      for (const wait of [SIGNAL, { sleep: 'stop', ms: 1 }]) {
+        const job = await startRace(fixture, { ...PACK, blocks: true }, wait);
+        if (wait === SIGNAL) await fixture.client.signal(`${job.jobId}.stop`);
+        job.note('packed');
+        await expectWinners(job, 1);
+      }
+    },
+  },
+
   killedAfterStep: {
     claim: 'a step that has won still wins after its worker was killed and the signal has come',
     async check(fixture) {

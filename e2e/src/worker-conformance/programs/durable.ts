@@ -17,6 +17,7 @@ interface StepOperation {
   readonly step: string;
   readonly failsIn?: number;
   readonly meets?: string;
+  readonly blocks?: boolean;
   readonly copies?: number;
   readonly inside?: Operation;
   readonly retry?: { readonly maxAttempts: number; readonly initialMs: number };
@@ -110,14 +111,15 @@ function performStep(context: Context, operation: StepOperation): Promise<unknow
 
 async function runStep(
   context: Context,
-  { step, failsIn, meets, inside, copies }: StepOperation,
+  { step, failsIn, meets, blocks, inside, copies }: StepOperation,
   key: string,
   signal: AbortSignal,
 ) {
   const { file } = context.payload;
   appendFileSync(file, `${step} ${key}\n`);
   while (meets !== undefined && !hasRun(file, meets)) {
-    await setTimeout(POLL_INTERVAL_MS, undefined, { signal });
+    if (blocks) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_INTERVAL_MS);
+    else await setTimeout(POLL_INTERVAL_MS, undefined, { signal });
   }
   if (context.attempt === failsIn) throw new ConformanceError(`${step} failed`);
   if (inside !== undefined) await perform(context, inside);

@@ -1,6 +1,7 @@
 """Performs the operations of the handler `durable` on an event loop."""
 
 import asyncio
+import time
 from datetime import timedelta
 from typing import Any
 
@@ -25,7 +26,10 @@ async def perform_script(script: list[dict[str, Any]], payload: dict[str, Any], 
     async def run_step(operation: dict[str, Any], key: str) -> dict[str, Any]:
         record_start(payload["file"], operation, key)
         while "meets" in operation and not has_started(payload["file"], operation["meets"]):
-            await asyncio.sleep(POLL_SECONDS)
+            if operation.get("blocks"):
+                time.sleep(POLL_SECONDS)
+            else:
+                await asyncio.sleep(POLL_SECONDS)
         fail_if_due(operation, context)
         if "inside" in operation:
             await perform(operation["inside"])

@@ -128,6 +128,61 @@ def test_every_attempt_has_the_true_winner(
     assert set(winners) == {winner}
 
 
+@pytest.mark.parametrize("rival", RIVALS.values(), ids=RIVALS)
+@pytest.mark.parametrize("order_of_rivals", [("step", "wait"), ("wait", "step")], ids=" and ".join)
+@pytest.mark.parametrize("depth", [0, 1, 3])
+def test_a_step_that_blocks_the_loop_loses_to_a_wait_that_ends_meanwhile(
+    rival: Rival, order_of_rivals: tuple[str, str], depth: int, clock: Clock
+) -> None:
+    client = TestClient()
+    winners: list[str] = []
+
+    @synod.task
+    async def order() -> None:
+        context = synod.current_async_context()
+
+        async def wait_inside_tasks(count: int) -> None:
+            await (asyncio.create_task(wait_inside_tasks(count - 1)) if count else rival.wait(context))
+
+        rivals: dict[str, Any] = {
+            "step": context.step("pack", lambda: rival.arrive(client, context.job_id, clock)),
+            "wait": wait_inside_tasks(depth),
+        }
+        winners.append(await first_of(**{name: rivals[name] for name in order_of_rivals}))
+        await context.step("next", turns)
+        if context.attempt == 1:
+            context.snooze(timedelta(0))
+
+    assert client.wait(client.submit(order.job())).state == "succeeded"
+    assert winners == ["wait", "wait"]
+
+
+def test_a_blocking_step_loses_to_a_wait_that_follows_a_cancelled_one(clock: Clock) -> None:
+    client = TestClient()
+
+    @synod.task
+    async def order() -> str:
+        context = synod.current_async_context()
+        await first_of(step=context.step("pick", turns), wait=context.sleep("first limit", HOUR))
+        pack = context.step("pack", lambda: let_time_pass(client, context.job_id, clock))
+        return await first_of(step=pack, wait=context.sleep("second limit", HOUR))
+
+    assert client.wait(client.submit(order.job())).attempts[-1].result == b'"wait"'
+
+
+def test_a_plain_step_that_fails_keeps_the_next_one_in_its_gather_from_running() -> None:
+    shipped: list[bool] = []
+
+    @synod.task
+    async def order() -> None:
+        context = synod.current_async_context()
+        await asyncio.gather(context.step("charge", lambda: 1 / 0), context.step("ship", lambda: shipped.append(True)))
+
+    client = TestClient()
+    assert client.wait(client.submit(order.job())).state == "failed"
+    assert shipped == []
+
+
 @pytest.mark.parametrize("combinator", ["gather", "TaskGroup", "wait_for"])
 @pytest.mark.parametrize("rival", ["signal", "message", "sleep"])
 def test_a_handler_that_awaits_both_gets_both_outcomes(combinator: str, rival: str, clock: Clock) -> None:

@@ -7,7 +7,7 @@ import type { GuardedAttempt } from './safeguard.js';
 export interface RunningStep {
   readonly name: string;
   /** When the step's function was called, on the monotonic clock. */
-  readonly startedAtMs: number;
+  startedAtMs: number;
   /** Whether work that the step's function has started has stopped the attempt with an error that nobody caught. */
   hasUncaughtError: boolean;
   /** Stops waiting for the step's function. Does nothing once that function has ended. */

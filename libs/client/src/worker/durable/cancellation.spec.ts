@@ -1,6 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
+import { turns } from './bench.spec-support.js';
 import { JobCancelled } from './errors.js';
 import { clientOf, program, suspended, unavailable, untilAborted, type Program } from './programs.spec-support.js';
 
@@ -120,6 +121,7 @@ it('a job whose first cancellation is forced shows that it has not cleaned up', 
 it('without cleanUpTimeoutMs, a step after the cancellation is refused with a warning', async () => {
   const client = clientOf(({ step }) => step('book', untilAborted).then(() => step('undo', unavailable)));
   const { jobId } = await client.submit(program.job());
+  await turns();
   await client.cancel(jobId);
   expect((await client.wait(jobId)).state).toBe('cancelled');
   expect(warnings).toEqual([expect.stringContaining('"undo" was refused')]);

@@ -36,6 +36,7 @@ it('after a stale answer, no step starts, no catch or finally block runs, and th
 it('after a long silence, a step starts only when a new session has confirmed the attempt', async () => {
   const second = jest.fn();
   const bench = new Bench(({ step }) => step('first', () => 1).then(() => step('second', second)));
+  await turns();
   bench.isSure = false;
   await bench.answer('first');
   expect(second).not.toHaveBeenCalled();
@@ -117,6 +118,7 @@ it('a wait that only a later step would await fails the job before that step sta
 it('a drained attempt sends the result of its running step, and starts no other', async () => {
   const slow = gate();
   const bench = new Bench(({ step }) => step('slow', () => slow.opened).then(() => step('never', () => 1)));
+  await turns();
   bench.runner.evict(REF);
   slow.open();
   await turns();
@@ -182,6 +184,7 @@ it('steps that await one another all end when their attempt is drained', async (
     const second = step('second', async () => [await first]);
     return step('third', async () => [await second]);
   });
+  await turns();
   bench.runner.evict(REF);
   slow.open();
   await turns();
@@ -192,6 +195,7 @@ it('steps that await one another all end when their attempt is drained', async (
 it('a drained attempt is not reported while a step still runs, however long that takes', async () => {
   const slow = gate();
   const bench = new Bench(({ step }) => Promise.all([step('quick', () => 1), step('slow', () => slow.opened)]));
+  await turns();
   bench.runner.evict(REF);
   await bench.pass(3_600_000);
   expect(bench.end).toBeUndefined();
@@ -258,6 +262,7 @@ it('a step that is given options fails its job before it runs, instead of ignori
 
 it('no step starts while the session is closed', async () => {
   const bench = new Bench(({ step }) => step('first', () => 1).then(() => step('second', () => 2)));
+  await turns();
   bench.isInSession = false;
   await bench.answer('first');
   expect(bench.names).toEqual(['first']);

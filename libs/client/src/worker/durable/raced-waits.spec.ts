@@ -2,7 +2,8 @@ import { resultOf } from '../../jobs/job-result.js';
 import { TestClient } from '../../testing.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
 import { defineHandler } from '../handlers/define-handler.js';
-import { turns, type Context } from './bench.spec-support.js';
+import { Bench, turns, type Context } from './bench.spec-support.js';
+import { entryOf, WAITING } from './entries.spec-support.js';
 
 const HOUR = 3_600_000;
 const warnings = collectWarnings();
@@ -101,6 +102,63 @@ describe.each(Object.entries(RIVALS))('in a race against %s', (_rival, { wait, a
       return Promise.all([named('step', pack), named('wait', wait(context))]);
     });
     expect(resultOf(await finish(client))).toEqual(['step', 'wait']);
+  });
+});
+
+describe.each(Object.entries(RIVALS).filter(([, { arrive }]) => arrive !== endCalledJob))(
+  'in a race against %s',
+  (_rival, { wait, arrive }) => {
+    it.each(['first', 'last'])('a step that never yields and is listed %s loses in every attempt', async (place) => {
+      const winners: string[] = [];
+      const client = clientOf(async (context) => {
+        const pack = () => context.step('pack', () => void arrive(client, context.jobId));
+        const rivals = [() => named('step', pack()), () => Promise.resolve().then(() => named('wait', wait(context)))];
+        if (place === 'last') rivals.reverse();
+        winners.push(await Promise.race(rivals.map((start) => start())));
+        await context.step('next', turns);
+        if (context.attempt === 1) context.snooze(0);
+      });
+      expect((await finish(client)).state).toBe('succeeded');
+      expect(winners).toEqual(['wait', 'wait']);
+    });
+  },
+);
+
+describe('the function of a step beside a wait', () => {
+  const STORED = { entry: entryOf('sleep', 'stop', WAITING) };
+
+  async function startRace(fields: object = {}) {
+    const pack = jest.fn();
+    const bench = new Bench(({ step, sleep }) => Promise.race([step('pack', pack), sleep('stop', HOUR)]), fields);
+    await turns();
+    return { bench, pack };
+  }
+
+  it('is called only when the cluster has stored the wait', async () => {
+    const { bench, pack } = await startRace();
+    expect(bench.writes).toMatchObject([{ name: 'stop', openWait: 'stop' }]);
+    expect(pack).not.toHaveBeenCalled();
+    await bench.answer('stop', STORED);
+    expect(pack).toHaveBeenCalledTimes(1);
+  });
+
+  it('is not called if the attempt has lost its job meanwhile', async () => {
+    const { bench, pack } = await startRace();
+    await bench.answer('stop', { outcome: 'JOURNAL_OUTCOME_STALE' });
+    expect(pack).not.toHaveBeenCalled();
+  });
+
+  it('is not called while it is unknown whether the attempt still has its job', async () => {
+    const { bench, pack } = await startRace();
+    bench.isSure = false;
+    await bench.answer('stop', STORED);
+    expect(pack).not.toHaveBeenCalled();
+  });
+
+  it('is called before the wait begins if the journal is too old for races', async () => {
+    const { bench, pack } = await startRace({ journalVersion: 3 });
+    expect(pack).toHaveBeenCalledTimes(1);
+    expect(bench.names).toEqual(['pack']);
   });
 });
 

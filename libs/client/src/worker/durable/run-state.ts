@@ -27,7 +27,7 @@ export class Halt extends Error {}
  * handler. Once the running steps have stored their outcomes, the host is told to end the attempt without the handler.
  */
 export class RunState {
-  /** The steps whose functions run, or whose outcomes are being stored. */
+  /** The steps whose functions run or are about to, or whose outcomes are being stored. */
   readonly steps = new Set<RunningStep>();
   /** The steps whose functions have not ended, including those that were abandoned. */
   readonly stepsInFunction = new Set<RunningStep>();

@@ -185,13 +185,23 @@ export class StepRunner {
       run.deferredSteps -= 1;
     }
 
-    const startedAtMs = run.host.monotonicMs();
-    const step: RunningStep = { name, startedAtMs, hasUncaughtError: false, abandon: () => undefined };
+    const step: RunningStep = {
+      name,
+      startedAtMs: run.host.monotonicMs(),
+      hasUncaughtError: false,
+      abandon: () => undefined,
+    };
     run.steps.add(step);
-    if (stepTry?.hasRetryPolicy) this.openTries.open(step, stepTry);
     try {
+      if (this.waits.canRace) {
+        // The step already counts as running, so it still runs if the handler returns or restarts in this turn.
+        await nextTurn();
+        while (!this.mayCall(name)) await run.nextWake();
+        step.startedAtMs = run.host.monotonicMs();
+      }
+      if (stepTry?.hasRetryPolicy) this.openTries.open(step, stepTry);
       const ending = await this.call(step, work);
-      const durationMs = Math.round(run.host.monotonicMs() - startedAtMs);
+      const durationMs = Math.round(run.host.monotonicMs() - step.startedAtMs);
       return await this.waits.afterOpenWait(step, () => {
         if (this.cancellation.hasHitSteps) throw new Halt();
         return record(ending, durationMs, step);
@@ -200,6 +210,22 @@ export class StepRunner {
       run.steps.delete(step);
       run.wake();
     }
+  }
+
+  /**
+   * A step's function may block the event loop, so the cluster must first have stored the wait beside it. Otherwise the
+   * wait's time and its called jobs would start only after the step. Halts if the attempt was told to stop meanwhile.
+   */
+  private mayCall(name: string): boolean {
+    const { host, openWait, replayOrder } = this.run;
+    // A branch that is still being replayed may be about to come to its wait.
+    const isWaitBeginning = !replayOrder.isIdle || openWait?.hasBegun === false;
+    const isReady = !isWaitBeginning && host.confirmOwnership();
+    if (host.signal().aborted || host.isGivenUp()) {
+      this.cancellation.warnIfRefused(name);
+      this.run.halt({ kind: 'stopped' });
+    }
+    return isReady;
   }
 
   private keyOf(name: string): string {

@@ -36,7 +36,9 @@ export class WaitRunner {
       // If the wait has ended after a worker was lost, the interrupted step runs again, and ends first as it would have.
       const isLatest = name === run.host.journal.at(-1)?.name && run.openWait === undefined;
       if (!isLatest || !this.canRace || !this.hasStepAtWork) return this.handOver(entry);
-      return this.whileOpen(new OpenWait(name, true), async () => entry);
+      const ended = new OpenWait(name, true);
+      ended.hasBegun = true;
+      return this.whileOpen(ended, async () => entry);
     }
     if (run.openWait !== undefined) {
       run.fail(
@@ -77,7 +79,7 @@ export class WaitRunner {
   }
 
   /** Below this version, the journal can't record who has won, so a wait begins only after the running steps. */
-  private get canRace(): boolean {
+  get canRace(): boolean {
     return this.run.host.journalVersion >= 4;
   }
 
@@ -94,6 +96,7 @@ export class WaitRunner {
     } finally {
       run.openWait = undefined;
       this.heldUpWait = undefined;
+      if (!open.hasBegun) run.wake();
       // The handler gets a turn to react to the wait.
       if (open.heldSteps.length > 0) void nextTurn().then(() => open.release(open.heldSteps));
     }
@@ -111,6 +114,8 @@ export class WaitRunner {
       open.isRaced ||= !this.isQuiet;
       const { entry } = run.checkAccepted(await start());
       open.hasBegun = true;
+      // Steps may be waiting to call their functions.
+      run.wake();
       this.unfinishedWait = undefined;
       // A cancellation is left to the attempt that cleans up.
       if (entry !== null && isOver(entry) && !entry.cancelled) {

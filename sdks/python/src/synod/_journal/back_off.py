@@ -25,7 +25,7 @@ async def back_off(running: RunningStep, journal: Journal, runtime: Runtime) -> 
         journal.raise_if_left()
         await runtime.sleep(min(remaining, _POLL_SECONDS))
     running.next_try_at = None
-    await journal.confirm_ownership(runtime)
+    await journal.confirm_ownership(runtime, journal.raise_if_left)
 
 
 def _step_to_suspend_on(journal: Journal) -> str | None:

@@ -35,7 +35,7 @@ from synod._journal.entries import (
 )
 from synod._journal.forgotten_tasks import ForgottenTasks
 from synod._journal.held_log import HeldLog
-from synod._journal.open_wait import OpenWait
+from synod._journal.open_wait import BeginningWaits, OpenWait
 from synod._journal.patches import Patches
 from synod._journal.pending_calls import PendingCall, PendingCalls
 from synod._journal.publisher import Publisher
@@ -120,6 +120,7 @@ class Journal:
         self._names: set[str] = set()
         self.coverage = ReplayCoverage(store.entries)
         self.open_wait: OpenWait | None = None
+        self.beginning_waits = BeginningWaits(self.steps)
         self.unused_wait_names: set[str] = set()
         """The waits that were open beside steps, and whose outcomes the handler has not got."""
         self._held_errors: list[StepWrite] = []
@@ -158,6 +159,10 @@ class Journal:
     def can_race(self) -> bool:
         """Below this version, the journal can't record who has won, so a wait begins only after the running steps."""
         return self.store.version >= 4
+
+    @property
+    def has_held_error(self) -> bool:
+        return bool(self._held_errors)
 
     @property
     def expects_wait(self) -> bool:
@@ -360,12 +365,15 @@ class Journal:
         if self.held_log is not None:
             self.held_log.release()
 
-    async def confirm_ownership(self, runtime: Runtime) -> None:
-        """Call it before a step's later tries, which don't show that the handler has gone on after any error."""
+    async def confirm_ownership(self, runtime: Runtime, check: Callable[[], None]) -> None:
+        """Like `prepare`, for a step that doesn't show that the handler has gone on after any error.
+
+        `check` raises if the step must not run.
+        """
         while not self.store.confirm_ownership():
-            self.raise_if_left()
+            check()
             await runtime.sleep(_OWNERSHIP_POLL_SECONDS)
-        self.raise_if_left()
+        check()
 
     async def refuse_skipped_wait(self, runtime: Runtime) -> None:
         """Fails the job if the current task has created a wait without awaiting it.
@@ -532,6 +540,11 @@ class Journal:
     def raise_if_ended(self) -> None:
         """Like `raise_if_left`, but a request to stop doesn't count, because running steps are still stored then."""
         if self._has_ended or not isinstance(self._exit(), Cancelled):
+            self.raise_if_left()
+
+    def raise_if_stopped(self) -> None:
+        """Like `raise_if_left`, but only after a request to stop."""
+        if self.context._cancel_reason is not None:
             self.raise_if_left()
 
     def key_of(self, name: str) -> str:

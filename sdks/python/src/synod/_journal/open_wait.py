@@ -7,10 +7,36 @@ open, which puts the step first in the journal, and so in every replay.
 
 from __future__ import annotations
 
+import asyncio
 import threading
 from concurrent.futures import Future
 
 from synod._journal.running_steps import RunningStep, RunningSteps
+from synod._journal.runtimes import Runtime
+
+
+class BeginningWaits:
+    """The waits that the handler has called, and that the cluster has not stored yet.
+
+    A step's function may block its event loop, so it is called only when no wait on that loop is beginning. Otherwise
+    the wait's time and its called jobs would start only after the step.
+    """
+
+    def __init__(self, steps: RunningSteps) -> None:
+        self._steps = steps
+        self._loops: dict[str, asyncio.AbstractEventLoop] = {}
+
+    def add(self, name: str, runtime: Runtime) -> None:
+        if runtime.loop is not None:
+            self._loops[name] = runtime.loop
+
+    def discard(self, name: str) -> None:
+        if self._loops.pop(name, None) is not None:
+            self._steps.notify()
+
+    async def settle(self, runtime: Runtime) -> None:
+        """Returns when no wait is beginning on the caller's event loop."""
+        await self._steps.until(lambda: runtime.loop not in self._loops.copy().values(), runtime)
 
 
 class OpenWait:

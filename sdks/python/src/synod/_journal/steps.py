@@ -27,7 +27,7 @@ from synod._journal.runtimes import Runtime
 from synod._journal.step_function import StepFunction
 from synod._journal.step_policy import StepPolicy, describe_failed_try
 from synod._journal.step_try import TryTimedOut, run_try
-from synod._journal.wait_gate import after_open_wait
+from synod._journal.wait_gate import after_open_wait, let_wait_begin
 from synod._retries import Retry, SoftTimeout
 from synod._value_limits import result_size_problem
 from synod.context import Cancelled, Snoozed
@@ -138,6 +138,7 @@ async def _next_try(
     try:
         if running.next_try_at is not None:
             await back_off(running, journal, runtime)
+        await let_wait_begin(running, journal, runtime)
         if policy is not None and running.max_tries is not None:
             _announce_try(running, policy, journal)
             is_announced = True

@@ -103,6 +103,21 @@ class WaitGate:
         return sorted(step.name for step in self._journal.steps.active() if not step.is_start)
 
 
+async def let_wait_begin(step: RunningStep, journal: Journal, runtime: Runtime) -> None:
+    """Call it before a step's function. Returns once the cluster has stored the wait of a parallel task, if any.
+
+    The step already counts as running, so it still runs if the handler returns or restarts meanwhile.
+    """
+    if runtime.loop is None or not journal.can_race:
+        return
+    await let_siblings_run(journal, runtime)
+    if journal.has_held_error and not step.failed_tries:
+        # A parallel step has just failed, which may end the handler.
+        await journal.prepare(runtime)
+    await journal.beginning_waits.settle(runtime)
+    await journal.confirm_ownership(runtime, journal.raise_if_stopped)
+
+
 async def after_open_wait(step: RunningStep, journal: Journal, runtime: Runtime) -> None:
     """Call it when a step's function has ended. Returns once the open wait has had its chance to win."""
     if journal.can_race:

@@ -86,24 +86,37 @@ async def wait(
     """Returns the entry of a wait that is over, or its cancellation. Suspends the job if the wait is not over."""
     entry = await journal.outcome_of(name, kind, stored, runtime)
     if entry is None:
-        if journal.open_wait is not None:
-            # The handler may just have cancelled the task of a wait that has lost a race.
-            await runtime.let_other_tasks_run()
-        open_wait = journal.start_wait(name)
+        if journal.can_race:
+            journal.beginning_waits.add(name, runtime)
         try:
-            entry = await _until_over(open_wait, stored is None, begin, journal, runtime)
-            journal.unused_wait_names.discard(open_wait.name)
-        except asyncio.CancelledError:
-            journal.withdraw(open_wait.name)
-            raise
+            entry = await _open(name, stored is None, begin, journal, runtime)
         finally:
-            journal.end_wait(open_wait)
+            journal.beginning_waits.discard(name)
     elif journal.can_race and stored is not None and not entry.is_cancelled and name == journal.store.entries[-1].name:
         await _await_repeated_step(name, journal, runtime)
     if entry.is_cancelled:
         return journal.throw(entry, journal.clean_up.begin())
     journal.last_result_name = name
     return entry
+
+
+async def _open(
+    name: str, is_new: bool, begin: Callable[[], Awaitable[Entry]], journal: Journal, runtime: Runtime
+) -> Entry:
+    """Keeps the wait as the journal's open wait until it is over."""
+    if journal.open_wait is not None:
+        # The handler may just have cancelled the task of a wait that has lost a race.
+        await runtime.let_other_tasks_run()
+    open_wait = journal.start_wait(name)
+    try:
+        entry = await _until_over(open_wait, is_new, begin, journal, runtime)
+        journal.unused_wait_names.discard(open_wait.name)
+        return entry
+    except asyncio.CancelledError:
+        journal.withdraw(open_wait.name)
+        raise
+    finally:
+        journal.end_wait(open_wait)
 
 
 async def _until_over(
@@ -124,6 +137,7 @@ async def _until_over(
             journal.unused_wait_names.add(wait.name)
         entry = await begin()
         wait.has_begun = True
+        journal.beginning_waits.discard(wait.name)
         if entry.state != "waiting":
             break
         wait.release(ended_count)
