@@ -91,7 +91,7 @@ describe.each<[string, DurableStepOptions | undefined]>([
       const name = context.attempt > 1 && (await context.patched('tax')) ? 'charge with tax' : 'charge';
       const charge = (): void => {
         charges.push(name);
-        if (charges.length === 1) throw context[method](0);
+        if (charges.length === 1) context[method](0);
       };
       await context.step(name, charge, options);
     });
