@@ -173,7 +173,7 @@ class Tries:
             if self._is_cleared:
                 self._start()
                 return True
-        return context.step(start, self._start) == context.attempt
+        return context.step(start, self._start_in_step) == context.attempt
 
     def _await_countdown(self) -> None:
         """An attempt that was lost after it recorded a retry has not told the cluster of the retry's countdown."""
@@ -183,6 +183,13 @@ class Tries:
             # After any other end, somebody has asked for the job to run early.
             if any(it.attempt == self._context.attempt - 1 and it.state == "lost" for it in attempts):
                 self._context.snooze(delay)
+
+    def _start_in_step(self) -> int:
+        """A snooze would record the step as interrupted, and a task that only waits must leave no start."""
+        try:
+            return self._start()
+        except synod.Snoozed as snoozed:
+            raise _JobEnded(snoozed) from None
 
     def _start(self) -> int:
         try:
