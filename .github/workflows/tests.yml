@@ -56,9 +56,14 @@ jobs:
           echo CONSUL_BIN=/opt/consul/consul >> "$GITHUB_ENV"
         env:
           CONSUL_VERSION: ${{ matrix.consul }}
-      - name: Install Java and Maven for the generated clients
+      - name: Install Maven for the generated clients
         if: inputs.release-tier
-        run: apt-get install --yes --no-install-recommends default-jdk-headless maven
+        run: apt-get install --yes --no-install-recommends maven
+      - uses: actions/setup-java@v5
+        if: inputs.release-tier
+        with:
+          distribution: temurin
+          java-version: '25'
       - uses: actions/setup-go@v6
         if: inputs.release-tier
         with:
