@@ -82,6 +82,6 @@ export const ENVIRONMENTS = {
 
   'python-oldest': { python: '3.10', libraries: 'oldest', pytest: ['tests'] },
   'python-newest': { python: '3.15', libraries: 'newest', pytest: ['tests'] },
-  // From 3.14 on, Python evaluates annotations lazily, which hides those that fail with another version of Django.
+  // Python 3.14 and later evaluate annotations lazily, and so would hide an annotation that fails with this Django.
   'django-newest': { python: '3.13', libraries: 'newest', without: ['django-tasks'], pytest: ['tests/django_project'] },
 };

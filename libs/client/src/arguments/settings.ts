@@ -20,7 +20,7 @@ export function settingsOf<Given>(given: Given, field: string, names?: Iterable<
 
   const settings: Record<string, unknown> = { ...given };
   for (const name in given as Fields) {
-    // A class that was compiled for ES5 has enumerable methods.
+    // Methods are not settings, but `for...in` lists those of a class that was compiled for ES5.
     if (!Object.hasOwn(settings, name) && typeof given[name] !== 'function') settings[name] = given[name];
   }
   const getters = inheritedMembersOf(given).flatMap(([name, member]) => (member.get ? [name] : []));

@@ -12,7 +12,7 @@ import { refuseLosses, writeJson } from '../values/write-json.js';
  */
 export const HAS_DEFAULT_DUPLICATE_POLICY = Symbol.for('synod.hasDefaultDuplicatePolicy');
 
-/** The options of a job from a handler definition or a workflow builder. */
+/** The names of the job options that a handler definition or a workflow builder accepts. */
 export const JOB_OPTION_NAMES = [...fieldNamesOf('JobSpec'), ...fieldNamesOf('WorkflowTask'), 'secretPayload'];
 
 /**

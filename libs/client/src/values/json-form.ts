@@ -12,7 +12,7 @@ interface RawJson {
   readonly rawJSON: string;
 }
 
-/** Node 20 has no raw JSON. */
+/** Whether a value comes from `JSON.rawJSON`. Always false on Node 20, which lacks that function. */
 const isRawJson = (Reflect.get(JSON, 'isRawJSON') ?? (() => false)) as (value: unknown) => value is RawJson;
 
 /** Whether `JSON.stringify` and `JSON.parse` can be trusted with the whole value. The value must not contain itself. */

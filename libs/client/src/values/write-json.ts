@@ -83,7 +83,7 @@ export function writeJson(value: unknown, field: string, isSecret = false): Writ
   try {
     return writeUnusual(value);
   } catch (error) {
-    // A value with a bigint has no plain text yet. It too is written with its Sets, Maps and Errors left empty.
+    // The fallback writes Sets, Maps and Errors as `{}`. It has no text yet if `JSON.stringify` refused a bigint.
     plainText ??= unlessThrown(() => writeUnusual(value, (unchanged) => unchanged).text);
     if (plainText === undefined)
       throw invalid(field, `can't be written as JSON${isSecret ? '' : `: ${textOf(error)}`}`);

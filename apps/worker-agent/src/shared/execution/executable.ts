@@ -41,7 +41,7 @@ export function allowedPath(file: string, allowed: readonly string[]): string | 
 
 function inRealDirectory(file: string): string {
   try {
-    // `resolve` removes each `..` first, because Node's versions differ on a `..` that follows a link.
+    // `resolve` removes each `..` first, because `realpathSync` reads `link/..` differently on Node 20 and 26.
     return join(realpathSync(resolve(dirname(file))), basename(file));
   } catch {
     return file;

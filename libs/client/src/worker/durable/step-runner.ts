@@ -92,8 +92,8 @@ export class StepRunner {
   }
 
   /**
-   * An error after a request to stop is probably due to that request, so it is not kept. One after a snooze or a retry
-   * is kept, because only its entry tells `patched` that the step has run.
+   * Keeps a step's error for the journal, also after a snooze or a retry: only the step's entry tells `patched` that
+   * the step has run. An error after a request to stop is probably due to that request, so it is not kept.
    */
   private holdError(name: string, thrown: unknown, durationMs: number): void {
     const { run } = this;

@@ -114,7 +114,7 @@ export class WaitRunner {
       open.isRaced ||= !this.isQuiet;
       const { entry } = run.checkAccepted(await start());
       open.hasBegun = true;
-      // Steps may be waiting to call their functions.
+      // A parallel step calls its function only once the cluster has stored this wait.
       run.wake();
       this.unfinishedWait = undefined;
       // A cancellation is left to the attempt that cleans up.

@@ -38,7 +38,7 @@ class Environment(ChildSafeguard):
         # `os.environ` calls these two functions before it changes its own data.
         wrap(os, "putenv", self._write)
         wrap(os, "unsetenv", self._write)
-        # From Python 3.15, `os.environ.clear` calls this one instead, on systems that have it.
+        # From Python 3.15, `os.environ.clear` calls `_clearenv` instead of `unsetenv`, where the system has it.
         if hasattr(os, "_clearenv"):
             wrap(os, "_clearenv", self._clear)
         observe_imports(self._imports)
