@@ -36,6 +36,12 @@ export const RECALL_MUTANTS = [
     edit(RECALLS, '!hasPlainQueue(state, job) || ', ''),
   ),
   recallMutant(
+    'key-limit-recalls-nothing',
+    'a prefetched job with a key starts after its queue has got a limit per key',
+    UNDISTURBED,
+    edit(RULES, 'queue?.limitsKeys || ', ''),
+  ),
+  recallMutant(
     'cordon-recalls-nothing',
     'a prefetched job starts on a worker that was cordoned',
     UNDISTURBED,

@@ -185,7 +185,11 @@ function stoppedBy(command: Command, reply: CommandReply, attempts: Recallable[]
       const queue = view.queue(command.queue);
       const isPaused = command.type === 'pauseQueue' && command.paused && queue?.paused;
       const isLimited = command.type === 'setQueue' && command.settings.maxRunning > 0 && queue?.settings.maxRunning;
-      return isPaused || isLimited ? attempts.filter(({ job }) => job.spec.queue === command.queue) : [];
+      const limitsKeys =
+        command.type === 'setQueue' && command.settings.maxRunningPerKey > 0 && queue?.settings.maxRunningPerKey;
+      const ofQueue = attempts.filter(({ job }) => job.spec.queue === command.queue);
+      if (isPaused || isLimited) return ofQueue;
+      return limitsKeys ? ofQueue.filter(({ job }) => job.spec.limitKey !== undefined) : [];
     }
     case 'setWorkerScheduling': {
       const isClosed = command.scheduling !== 'active' && view.worker(command.workerId)?.scheduling !== 'active';

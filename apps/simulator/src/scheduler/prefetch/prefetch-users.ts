@@ -37,7 +37,8 @@ const pause: Action = async (scene) => {
 };
 
 const limit: Action = async (scene) => {
-  await twice(scene, () => scene.api.call('SetQueue', { queue: QUEUE, settings: { maxRunning: 2 } }));
+  const settings = scene.random.pick([{ maxRunning: 2 }, { maxRunningPerKey: 1 }]);
+  await twice(scene, () => scene.api.call('SetQueue', { queue: QUEUE, settings }));
   await scene.api.call('ResetQueue', { queue: QUEUE });
 };
 
@@ -153,7 +154,8 @@ function batch(random: SeededRandom): WireJobSpecInput[] {
   if (random.chance(0.2)) return [{ ...command(random, 3, 8), array: { size: BATCH_SIZE } }];
   const specs = Array.from({ length: BATCH_SIZE }, (): WireJobSpecInput => {
     const key = { uniqueKey: `key-${random.nextUint32()}`, onDuplicate: 'DUPLICATE_POLICY_DROP' } as const;
-    return { ...command(random), ...(random.chance(0.7) && key) };
+    const limitKey = random.pick(['', 'acme', 'globex']);
+    return { ...command(random), limitKey, ...(random.chance(0.7) && key) };
   });
   const special = random.pick<WireJobSpecInput>([
     { mode: 'EXECUTION_MODE_AT_MOST_ONCE' },

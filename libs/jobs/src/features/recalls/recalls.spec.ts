@@ -143,6 +143,47 @@ describe('a worker that answers recalls', () => {
   });
 });
 
+describe('a job with a limit key', () => {
+  const WITH_KEY = { limitKey: 'acme' };
+  const LIMITS_PER_KEY: Partial<QueueSettings>[] = [
+    { maxRunningPerKey: 100 },
+    { ratePerKey: { tokens: 100, perMs: 1_000, burst: 100 } },
+  ];
+
+  it.each([
+    [18, false],
+    [19, true],
+  ])('is prefetched from a queue without limits at feature level %d: %s', (level, isPrefetched) => {
+    const cluster = new FullWorker({ level });
+    expect(cluster.tryPrefetch(cluster.add(WITH_KEY))).toBe(isPrefetched);
+  });
+
+  it.each([...LIMITS_PER_KEY, { fair: true } as const])('is not prefetched from a queue with %j', (settings) => {
+    const cluster = new FullWorker({ level: 19 });
+    cluster.command(setting(settings));
+    expect(cluster.tryPrefetch(cluster.add(WITH_KEY))).toBe(false);
+  });
+
+  it.each(LIMITS_PER_KEY)('is recalled when its queue gets %j, unlike a job without a key', (settings) => {
+    const withKey = new FullWorker({ level: 19 });
+    const withoutKey = new FullWorker({ level: 19 });
+    withKey.prefetched();
+    withKey.prefetched(WITH_KEY);
+    withoutKey.prefetched();
+    expect([withKey.recalls(setting(settings)), withoutKey.recalls(setting(settings))]).toEqual([true, false]);
+  });
+
+  it('that comes back from a recall counts against the new limit of its key', () => {
+    const cluster = new FullWorker({ level: 19 });
+    const started = cluster.prefetched(WITH_KEY);
+    const recalled = cluster.prefetched(WITH_KEY);
+    cluster.command(setting({ maxRunningPerKey: 1 }));
+    cluster.start('w1', cluster.attemptOf(started));
+    cluster.giveBack(recalled);
+    expect(cluster.machine.queue('default')).toMatchObject({ counts: { ready: 1 }, waitingForKey: 1 });
+  });
+});
+
 describe('a prefetched job', () => {
   const cordon = { type: 'setWorkerScheduling', workerId: 'w1', evictAtMs: undefined, incarnation: undefined } as const;
 

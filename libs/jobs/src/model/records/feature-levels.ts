@@ -526,6 +526,9 @@ export const REDRIVE_REASONS_LEVEL = 19;
 /** The feature level from which a job that has lost many attempts shares its worker only with a few such jobs. */
 export const ISOLATION_LEVEL = 19;
 
+/** The feature level from which a job with a limit key can be prefetched, unless a limit applies to that key. */
+export const KEY_PREFETCH_LEVEL = 19;
+
 /** The feature level from which a user's idempotency key is never dropped, and new keys are refused instead. */
 export const LASTING_KEYS_LEVEL = 19;
 

@@ -1,5 +1,6 @@
 import {
   HANDLER_PREFETCH_LEVEL,
+  KEY_PREFETCH_LEVEL,
   RECALLS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../../model/records/feature-levels.js';
@@ -73,8 +74,7 @@ function hasPlainTask({ featureLevel }: JobsState, { spec: { task } }: JobEntry)
 function hasPlainSpec({ spec, expiryMs }: JobEntry): boolean {
   // If the worker dies, its prefetched attempts are lost with it. That alone must not fail a job.
   const survivesLoss = spec.mode !== 'atMostOnce' && spec.maxLostAttempts > 1;
-  const holdsNothing = spec.resources === undefined && spec.limitKey === undefined;
-  return survivesLoss && holdsNothing && expiryMs === undefined;
+  return survivesLoss && spec.resources === undefined && expiryMs === undefined;
 }
 
 /** Whether the job's duplicates are merged into it both before and after its start, so that they need no recall. */
@@ -82,8 +82,11 @@ function hasPlainKey({ terms }: JobEntry): boolean {
   return !hasUniqueKey(terms) || terms.onDuplicate === 'drop' || terms.uniqueForMs !== undefined;
 }
 
+/** Whether no limit applies to the job, and no setting of its queue decides when or where it starts. */
 export function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
-  const settings = state.queues.find(terms.queue)?.setup?.settings;
+  const queue = state.queues.find(terms.queue);
+  if (terms.limitKey !== undefined && (queue?.limitsKeys || state.featureLevel < KEY_PREFETCH_LEVEL)) return false;
+  const settings = queue?.setup?.settings;
   if (settings !== undefined && (settings.maxRunning > 0 || rateOf(settings) !== undefined)) return false;
   // A prefetched job would take the next free capacity, which may be due to another queue or key.
   if (settings?.weight !== undefined || settings?.fair) return false;
