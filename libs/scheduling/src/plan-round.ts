@@ -1,5 +1,5 @@
 import type { Ring } from '@synod/hashing';
-import type { JobId, Resources, WorkerRecord } from '@synod/jobs';
+import type { JobId, ReadyJob, Resources, WorkerRecord } from '@synod/jobs';
 
 /**
  * The workers' loads and capacities during one run of the planner. Each array has one element per worker, in order of
@@ -32,6 +32,7 @@ export interface PlacedJob {
   readonly revision: number;
   readonly queue: string;
   readonly placementKey: string;
+  readonly scheduledBy: ReadyJob['scheduledBy'];
 }
 
 /**

@@ -366,8 +366,8 @@ export class Planner {
     closed: readonly string[],
   ): number | undefined {
     const placement = placementOf(job, this.lastView?.queuePlacement(readyClass.queue));
-    const { jobId, revision, placementKey } = job;
-    const placed = { jobId, revision, queue: readyClass.queue, placementKey };
+    const { jobId, revision, placementKey, scheduledBy } = job;
+    const placed = { jobId, revision, queue: readyClass.queue, placementKey, scheduledBy };
     // Avoid the workers on which an earlier attempt of this job was lost, because that may happen again. Use them only
     // if no other suitable worker has room.
     const avoided = job.lostOn?.filter((workerId) => isOpen(round, workerId));

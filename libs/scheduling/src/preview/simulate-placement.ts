@@ -277,11 +277,12 @@ function leastShare([before, after]: readonly [Owners, Owners]): number {
 }
 
 function placedBy(classes: readonly HypotheticalClass[], { policy, options }: Placement): HypotheticalClass[] {
-  const placed = ({ jobId, revision, priority, placementKey }: ReadyJob): ReadyJob => ({
+  const placed = ({ jobId, revision, priority, placementKey, scheduledBy }: ReadyJob): ReadyJob => ({
     jobId,
     revision,
     priority,
     placementKey,
+    scheduledBy,
     placement: policy,
     ownPlacement: true,
     ...(options === undefined ? {} : { placementOptions: options }),

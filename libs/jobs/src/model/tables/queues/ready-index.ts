@@ -1,5 +1,6 @@
 import { assert } from '@synod/base';
 import type { AttemptRecord, JobSpec } from '../../records/jobs/job.js';
+import { scheduleIdOf } from '../../records/jobs/job-filter.js';
 import { maxNeighboursOf } from '../../records/jobs/suspects.js';
 import { specToPlace } from '../../records/journals/journal-needs.js';
 import type { ReadyClass, ReadyJob } from './ready-view.js';
@@ -67,18 +68,21 @@ export class ReadyClassEntry implements ReadyClass, ReadyOrder {
 function readyJobOf(store: JobStore, handle: JobHandle): ReadyJob {
   const fields = store.fieldsOf(handle);
   if ('terms' in fields) return readyJob(fields);
-  const { revision, spec, attempts, lostAttempts } = fields;
-  return readyJob({ jobId: store.idOf(handle), revision, terms: spec, attempts, lostAttempts });
+  const { revision, spec, attempts, lostAttempts, firing, part } = fields;
+  return readyJob({ jobId: store.idOf(handle), revision, terms: spec, attempts, lostAttempts, firing, part });
 }
 
-interface ReadyFields extends Pick<JobEntry, 'jobId' | 'revision' | 'terms' | 'lostAttempts'> {
+interface ReadyFields extends Pick<JobEntry, 'jobId' | 'revision' | 'terms' | 'lostAttempts' | 'firing' | 'part'> {
   readonly attempts: readonly Pick<AttemptRecord, 'state' | 'workerId'>[];
 }
 
 /** Returns what the planner needs to know of a job. */
-export function readyJob({ jobId, revision, terms, attempts, lostAttempts }: ReadyFields): ReadyJob {
+export function readyJob(fields: ReadyFields): ReadyJob {
+  const { jobId, revision, terms, attempts, lostAttempts, part } = fields;
+  const scheduleId = scheduleIdOf(fields);
   const { priority = 0, placement, placementKey, placementOptions } = terms;
-  const job = { jobId, revision, priority, placement, placementKey };
+  const job: ReadyJob = { jobId, revision, priority, placement, placementKey };
+  if (scheduleId !== undefined) Object.assign(job, { scheduledBy: { scheduleId, step: part?.step } });
   // Most jobs need none of the optional fields added below. Return early, since this may run for a million jobs.
   if (placementOptions === undefined && terms.ownPlacement === undefined && attempts.length === 0) return job;
   const lost = attempts.filter(({ state }) => state === 'lost');

@@ -31,6 +31,8 @@ export interface ReadyJob extends PlacementRequest {
   readonly lostOn?: readonly string[];
   /** Set if the job is a suspect: how many other suspects may share its worker, once isolation is in force. */
   readonly maxNeighbours?: number;
+  /** Set if the job is a schedule's run, or a step or array task of one. */
+  readonly scheduledBy?: { readonly scheduleId: string; readonly step: string | undefined } | undefined;
 }
 
 /**
