@@ -376,6 +376,7 @@ export type { SecretsView } from './services/secrets/secrets-view.js';
 export { isAuditPage } from './model/tables/audit-table.js';
 export { answersRecalls, MAX_PREFETCHED, prefetchLimit } from './services/placement/prefetch.js';
 export type { SlotWait } from './services/placement/prefetching-view.js';
+export { waitsForTurn } from './services/placement/queue-turns.js';
 export { shownJob, shownView } from './state-machine/shown-view.js';
 export type { Recall } from './model/entry-context.js';
 export { START_UNKNOWN } from './life-cycle/lose-attempt.js';

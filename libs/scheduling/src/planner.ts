@@ -30,7 +30,14 @@ export type PlannerView = Pick<
   Partial<
     Pick<
       JobsView,
-      'sharing' | 'prefetching' | 'workerHolds' | 'isolation' | 'values' | 'hasStoppedHandlers' | 'handlersInTheWay'
+      | 'sharing'
+      | 'handlersInTurn'
+      | 'prefetching'
+      | 'workerHolds'
+      | 'isolation'
+      | 'values'
+      | 'hasStoppedHandlers'
+      | 'handlersInTheWay'
     >
   >;
 
@@ -295,9 +302,12 @@ export class Planner {
   }
 
   private jobOrder(view: PlannerView): JobOrder {
-    if (!view.sharing?.isInUse) return new ClassMerge(view.readyClasses());
+    const { sharing, handlersInTurn } = view;
+    if (sharing === undefined || handlersInTurn === undefined || !(sharing.isInUse || handlersInTurn.size > 0)) {
+      return new ClassMerge(view.readyClasses());
+    }
     this.size ??= clusterSize(view.workers());
-    return new QueueMerge(view.readyClasses(), view.sharing, this.size, this.reservations, (queue, usage) =>
+    return new QueueMerge(view.readyClasses(), sharing, handlersInTurn, this.size, this.reservations, (queue, usage) =>
       heldSlots(view, queue, usage),
     );
   }

@@ -26,6 +26,19 @@ describe('short jobs', () => {
     expect(jobs.depths('k', 0).size).toBe(0);
   });
 
+  it('of queues that take turns are prefetched in the number that the worker has finished of all of them', () => {
+    const jobs = new ShortJobs();
+    for (let left = 99; left >= 0; left -= 1) jobs.observe(`k${left % 5}`, 'w1', 5, -30 * left, { isInTurn: true });
+    expect(['k0', 'k4'].map((kind) => jobs.depths(kind, 0).get('w1'))).toEqual([4, 4]);
+
+    for (let nowMs = 10; nowMs <= 500; nowMs += 10) jobs.observe('k0', 'w1', 5, nowMs, { isInTurn: true });
+    expect(['k0', 'k4'].map((kind) => jobs.depths(kind, 505).get('w1'))).toEqual([10, undefined]);
+
+    jobs.recalled('w1');
+    jobs.observe('k0', 'w1', 5, 510, { isInTurn: true });
+    expect(jobs.depths('k0', 510).get('w1')).toBe(1);
+  });
+
   it('are forgotten with their worker', () => {
     const jobs = afterShortAttempts(100);
     jobs.forget('w1');

@@ -27,26 +27,34 @@ interface Streak {
  */
 export class ShortJobs {
   private readonly streaksByKind = new Map<string, Map<string, Streak>>();
+  /** Like `Streak.endsMs` for each worker, but with the attempts of all kinds whose queues take turns. */
+  private readonly endsInTurn = new Map<string, number[]>();
 
   get isEmpty(): boolean {
     return this.streaksByKind.size === 0;
   }
 
-  /** Records the end of an attempt. `durationMs` is undefined if the attempt didn't succeed. */
+  /**
+   * Records the end of an attempt. `durationMs` is undefined if the attempt didn't succeed. `isInTurn` says that its
+   * worker takes this kind in turn with the jobs of other queues.
+   */
   observe(
     kind: string,
     workerId: string,
     durationMs: number | undefined,
     nowMs: number,
-    shortMs = SHORT_WITHOUT_RECALLS_MS,
+    { shortMs = SHORT_WITHOUT_RECALLS_MS, isInTurn = false } = {},
   ): void {
     if (durationMs === undefined || durationMs > shortMs) return this.endStreak(kind, workerId);
     const streaks = this.streaksOf(kind);
     const streak = streaks.get(workerId) ?? { length: 0, endsMs: [] };
     streaks.set(workerId, streak);
     streak.length += 1;
-    streak.endsMs.push(nowMs);
-    if (streak.endsMs.length > MAX_PREFETCHED) streak.endsMs.shift();
+    addEnd(streak.endsMs, nowMs);
+    if (!isInTurn) return;
+    const endsMs = this.endsInTurn.get(workerId) ?? [];
+    this.endsInTurn.set(workerId, endsMs);
+    addEnd(endsMs, nowMs);
   }
 
   /**
@@ -55,6 +63,7 @@ export class ShortJobs {
    */
   recalled(workerId: string): void {
     for (const streaks of this.streaksByKind.values()) streaks.get(workerId)?.endsMs.splice(0);
+    this.endsInTurn.delete(workerId);
   }
 
   /** Returns, for each worker that should prefetch jobs of this kind, how many attempts it may have waiting. */
@@ -62,8 +71,11 @@ export class ShortJobs {
     const depths = new Map<string, number>();
     for (const [workerId, { length, endsMs }] of this.streaksByKind.get(kind) ?? []) {
       if (length < MIN_STREAK) continue;
-      const firstRecent = endsMs.findIndex((endedAtMs) => nowMs - endedAtMs <= WINDOW_MS);
-      if (firstRecent >= 0) depths.set(workerId, endsMs.length - firstRecent);
+      // A kind that alternates with others has only a part of the worker's ends, but waits behind jobs of all kinds.
+      const isCurrent = nowMs - (endsMs.at(-1) ?? -Infinity) <= SHORT_ATTEMPT_MS;
+      const counted = (isCurrent ? this.endsInTurn.get(workerId) : undefined) ?? endsMs;
+      const firstRecent = counted.findIndex((endedAtMs) => nowMs - endedAtMs <= WINDOW_MS);
+      if (firstRecent >= 0) depths.set(workerId, counted.length - firstRecent);
     }
     return depths;
   }
@@ -71,10 +83,12 @@ export class ShortJobs {
   /** Discards a worker's measurements. */
   forget(workerId: string): void {
     for (const kind of this.streaksByKind.keys()) this.endStreak(kind, workerId);
+    this.endsInTurn.delete(workerId);
   }
 
   clear(): void {
     this.streaksByKind.clear();
+    this.endsInTurn.clear();
   }
 
   private endStreak(kind: string, workerId: string): void {
@@ -93,4 +107,9 @@ export class ShortJobs {
     }
     return streaks;
   }
+}
+
+function addEnd(endsMs: number[], nowMs: number): void {
+  endsMs.push(nowMs);
+  if (endsMs.length > MAX_PREFETCHED) endsMs.shift();
 }

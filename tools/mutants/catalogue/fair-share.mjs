@@ -30,7 +30,7 @@ export const FAIR_SHARE_MUTANTS = [
     id: 'p22-share-omits-proposals',
     title: 'a queue’s share leaves out its assignments in flight',
     quietBecause: 'only one queue has jobs',
-    edits: [edit(order('queue-merge.ts'), ' + this.reservations.ofQueue(readyClass.queue)', '')],
+    edits: [edit(order('queue-merge.ts'), ' + this.reservations.ofQueue(queue)', '')],
     ...ORDER,
   }),
   mutant({

@@ -4,6 +4,7 @@ import { PREFETCH, tests, testsNamed } from '../places.mjs';
 
 const RECALLS = 'libs/jobs/src/features/recalls/recalls.ts';
 const RULES = 'libs/jobs/src/services/placement/prefetch.ts';
+const ORDER = 'libs/jobs/src/services/placement/prefetch-order.ts';
 const LOSE_ATTEMPT = 'libs/jobs/src/life-cycle/lose-attempt.ts';
 const WAITER = 'apps/coordinator/src/kernel/commands/recall-waiter.ts';
 
@@ -22,7 +23,23 @@ function recallMutant(name, title, quietBecause, ...edits) {
   });
 }
 
+function celeryMutant(name, title, quietBecause, ...edits) {
+  return { ...recallMutant(name, title, quietBecause, ...edits), dies: [tests('libs/jobs', 'recalls.spec')] };
+}
+
 export const RECALL_MUTANTS = [
+  celeryMutant(
+    'only-last-queue-is-recalled',
+    'a job is passed by a later job of its queue, unless a Celery worker has prefetched from that queue last',
+    'each worker consumes one queue',
+    edit(ORDER, 'if (inTurn.size === 0) return jobs.slice(-1);', 'if (inTurn.size >= 0) return jobs.slice(-1);'),
+  ),
+  celeryMutant(
+    'turns-ignore-priority',
+    'a Celery worker prefetches a task although another of its queues has a more urgent one',
+    'all tasks have one priority',
+    edit(ORDER, ': other.priority > job.priority;', ': false;'),
+  ),
   recallMutant(
     'pause-recalls-nothing',
     'a prefetched job starts after its queue was paused',
@@ -57,7 +74,7 @@ export const RECALL_MUTANTS = [
     'urgent-job-recalls-nothing',
     'prefetched jobs start before a more urgent one',
     'all jobs have one priority',
-    edit(RECALLS, ' || hasRival(state, last, worker, ready.grown)', ''),
+    edit(RECALLS, ' || lastJobs.some((last) => hasRival(state, last, worker, ready.grown))', ''),
   ),
   recallMutant(
     'delayed-job-recalls-nothing',

@@ -8,6 +8,7 @@ import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import { isRecallable, prefetchLimit } from '../services/placement/prefetch.js';
+import { waitsForTurn } from '../services/placement/queue-turns.js';
 import { nextPod } from './attempt-pods.js';
 import { startCleanUpClock } from './clean-up-clock.js';
 import { noteOvertaking, waitForStoppedHandlers } from './stopped-handlers.js';
@@ -56,6 +57,7 @@ export function assignJob(
   const surplus = worker.activeJobs.size - worker.description.capacity;
   assert(surplus <= 0 || surplus <= prefetchLimit(worker.description), 'J3 capacity is never exceeded', () => workerId);
   state.queues.charge(job, entry.timeMs);
+  if (waitsForTurn(state.workers.celeryHandlers, job.spec)) state.queues.endTurn(job);
   const { revision } = job;
   state.jobs.move(job, 'assigned');
   // To its users, a prefetched job is still waiting. A change that names this revision recalls it.

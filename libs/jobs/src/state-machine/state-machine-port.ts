@@ -108,6 +108,8 @@ export interface JobsView {
   readonly deletions: DeletionsView;
   readonly keptJobs: KeptJobsView;
   readonly sharing: SharingView;
+  /** The handlers whose jobs are taken from their queues in turn, instead of oldest first. */
+  readonly handlersInTurn: ReadonlySet<string>;
   readonly queueKeys: QueueKeysView;
   readonly access: AccessView;
   readonly bundles: BundlesView;

@@ -42,6 +42,7 @@ import { readyPlace } from '../features/queues/ready-place.js';
 import type { SharingView } from '../model/tables/queues/sharing.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedules/schedule.js';
 import { isolationView } from '../services/placement/isolation.js';
+import { handlersInTurn } from '../services/placement/queue-turns.js';
 import { workerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import { backlogUsage } from '../features/backlog/limits.js';
 import { finishedBounds } from '../features/backlog/memory-limits.js';
@@ -252,6 +253,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   get sharing(): SharingView {
     return this.state.queues;
+  }
+
+  get handlersInTurn(): ReadonlySet<string> {
+    return handlersInTurn(this.state);
   }
 
   get deletions(): DeletionsView {

@@ -146,6 +146,23 @@ def test_a_task_costs_no_request_and_at_most_one_entry_for_its_start(project: Pr
     assert entries < BACKLOG + writes * BACKLOG + overhead
 
 
+def test_a_worker_takes_its_queues_in_turn_also_after_it_has_prefetched(project: Project) -> None:
+    others = [f"{project.queue}-mail", f"{project.queue}-feeds"]
+    project.send_backlog(["late"] * 20)
+    project.send("late", gate="release")
+    backlog = project.send_backlog(["late"] * BACKLOG)
+    project.start_worker(f"--queues={','.join([project.queue, *others])}")
+    project.await_notes(21)
+    later = [app.send_task("late", queue=queue).id for queue in others for _ in range(5)]
+    project.release()
+    project.await_notes(21 + BACKLOG + len(later))
+
+    order = list(project.notes())
+    assert max(map(order.index, later)) < order.index(backlog[BACKLOG // 2])
+    assert max(order.index(later[0]), order.index(later[5])) < min(order.index(later[4]), order.index(later[9]))
+    project.finished_jobs()
+
+
 def test_a_prefetch_multiplier_of_1_turns_prefetching_off(project: Project) -> None:
     project.send_backlog(["late"] * 40)
     project.send("late", gate="release")

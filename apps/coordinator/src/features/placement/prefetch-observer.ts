@@ -1,5 +1,5 @@
 import type { Clock } from '@synod/base';
-import { answersRecalls, namedAncestorsOf, supportsFeature } from '@synod/jobs';
+import { answersRecalls, namedAncestorsOf, supportsFeature, waitsForTurn } from '@synod/jobs';
 import type {
   AppliedEntry,
   AttemptReport,
@@ -16,7 +16,7 @@ import { CHANGE_RECALL_WAIT_MS } from '../../kernel/commands/recall-waiter.js';
 import { taskKeyOf } from './task-key.js';
 
 export interface PrefetchObserverModules {
-  readonly view: Pick<JobsView, 'job' | 'worker' | 'activeAttempt' | 'prefetching' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'job' | 'worker' | 'activeAttempt' | 'prefetching' | 'featureLevel' | 'handlersInTurn'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
 }
 
@@ -25,6 +25,8 @@ interface ObservedAttempt {
   readonly tokenCounter: number;
   /** Whether the attempt's worker answers recalls. */
   readonly withRecalls: boolean;
+  /** Whether the attempt's job has waited for its queue's turn. */
+  readonly isInTurn: boolean;
 }
 
 /**
@@ -97,7 +99,8 @@ export class PrefetchObserver implements PrefetchView {
     const withRecalls = answersRecalls(view.featureLevel, worker);
     const active = view.activeAttempt(jobId);
     if (active === undefined || !(withRecalls || supportsFeature(worker.labels, 'prefetch'))) return;
-    this.active.set(jobId, { kind: kindOf(active), tokenCounter: active.fencingToken.counter, withRecalls });
+    const isInTurn = waitsForTurn(view.handlersInTurn, active.spec);
+    this.active.set(jobId, { kind: kindOf(active), tokenCounter: active.fencingToken.counter, withRecalls, isInTurn });
   }
 
   private recalled({ workerId, jobIds = [] }: Recall): void {
@@ -122,7 +125,10 @@ export class PrefetchObserver implements PrefetchView {
     if (report.end.errorType === 'notStarted' && active.withRecalls) return;
     const shortMs = active.withRecalls ? SHORT_ATTEMPT_MS : SHORT_WITHOUT_RECALLS_MS;
     const nowMs = this.modules.clock.monotonicMs();
-    this.shortJobs.observe(active.kind, workerId, successDurationMs(report), nowMs, shortMs);
+    this.shortJobs.observe(active.kind, workerId, successDurationMs(report), nowMs, {
+      shortMs,
+      isInTurn: active.isInTurn,
+    });
   }
 }
 

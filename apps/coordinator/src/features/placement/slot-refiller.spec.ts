@@ -74,6 +74,21 @@ describe('refilling a slot', () => {
     },
   );
 
+  it("a Celery worker's queues take turns while several refills are in flight", async () => {
+    const leader = new RefillingLeader();
+    leader.open('w1', { capacity: 3, handlers: ['mail'], labels: { 'celery.queue/a': 'a' } });
+    for (const queue of 'abcd') leader.submit(5, { queue, task: { kind: 'handler', handler: 'mail', payload: '' } });
+    await leader.applyAll();
+    leader.receive(leader.takeEnds('w1'));
+    leader.receive(leader.takeEnds('w1'));
+    let queues = '';
+    for (let entry = 0; entry < 9; entry += 1) {
+      leader.receive(leader.takeEnds('w1'));
+      for (const jobId of await leader.applyEntry(1)) queues += leader.machine.job(jobId)?.spec.queue;
+    }
+    expect(queues).toBe('dabcdabcd');
+  });
+
   it('a key that joins a fair queue ahead of the report in the log gets its turn', async () => {
     const leader = await leaderWithBacklog(2);
     leader.setQueue('default', { fair: true });

@@ -14,10 +14,10 @@ const PAUSE = { type: 'pauseQueue', queue: 'default', paused: true, reason: '' }
 
 /** A cluster whose only worker has a capacity of 1 and is full. */
 class FullWorker extends Driver {
-  constructor({ level = 17, features = ['recalls'] } = {}) {
+  constructor({ level = 17, features = ['recalls'], ownLabels = {} } = {}) {
     super();
     this.raiseLevel(level);
-    const labels = { ...featureLabels([...features, 'journals', 'journalsV2']), [CHILD_JOBS_LABEL]: '' };
+    const labels = { ...featureLabels([...features, 'journals', 'journalsV2']), [CHILD_JOBS_LABEL]: '', ...ownLabels };
     this.open(aWorker('w1', { capacity: 1, labels, runsExec: false, handlers: ['mail'] }));
     this.assign(this.add(), 'w1');
   }
@@ -181,6 +181,68 @@ describe('a job with a limit key', () => {
     cluster.start('w1', cluster.attemptOf(started));
     cluster.giveBack(recalled);
     expect(cluster.machine.queue('default')).toMatchObject({ counts: { ready: 1 }, waitingForKey: 1 });
+  });
+});
+
+describe('a Celery worker', () => {
+  const ownLabels = { 'celery.queue/bulk': 'bulk', 'celery.queue/mail': 'mail' };
+  const BULK = { queue: 'bulk' };
+  const MAIL = { queue: 'mail' };
+
+  it.each([
+    [19, ownLabels, true],
+    [18, ownLabels, false],
+    [19, {}, false],
+  ])('at level %d with %j prefetches a job while another queue has an older one: %s', (level, labels, isPrefetched) => {
+    const cluster = new FullWorker({ level, ownLabels: labels });
+    cluster.add(BULK);
+    expect(cluster.tryPrefetch(cluster.add(MAIL))).toBe(isPrefetched);
+  });
+
+  it.each<Partial<JobSpec>>([MAIL, { ...BULK, priority: 1 }, { ...BULK, priority: -1 }])(
+    'prefetches no job of the queue mail while an older one with %j is ready',
+    (changes) => {
+      const cluster = new FullWorker({ level: 19, ownLabels });
+      cluster.add(changes);
+      expect(cluster.tryPrefetch(cluster.add(MAIL))).toBe(false);
+    },
+  );
+
+  it.each([
+    ['bulk', true],
+    ['mail', true],
+    ['other', false],
+  ])('with jobs of bulk and mail is recalled when an older job of %s becomes ready: %s', (queue, isRecalled) => {
+    const cluster = new FullWorker({ level: 19, ownLabels });
+    cluster.add({ queue, delayMs: 1_000 });
+    cluster.prefetched(BULK);
+    cluster.prefetched(MAIL);
+    cluster.nowMs += 1_000;
+    expect(cluster.recalls({ type: 'advanceTime' })).toBe(isRecalled);
+  });
+
+  it('is not recalled by a backlog in another queue, unless that is more urgent or has a weight', () => {
+    const cluster = new FullWorker({ level: 19, ownLabels });
+    cluster.prefetched(BULK);
+    expect(cluster.recalls(submission(MAIL))).toBe(false);
+    expect(cluster.recalls(submission({ ...MAIL, priority: 1 }))).toBe(true);
+
+    const weighted = new FullWorker({ level: 19, ownLabels });
+    weighted.prefetched(BULK);
+    weighted.add(MAIL);
+    expect(weighted.recalls(setting({ weight: 2 }, 'mail'))).toBe(true);
+  });
+
+  it('counts only while it is online, on a restored replica too', () => {
+    const cluster = new FullWorker({ level: 19, ownLabels });
+    const restoredHandlers = () => {
+      const replica = new CheckpointedReplica(cluster.replayed());
+      replica.flush();
+      return [...replica.restored({}, (records) => records).machine.handlersInTurn];
+    };
+    expect([[...cluster.machine.handlersInTurn], restoredHandlers()]).toEqual([['mail'], ['mail']]);
+    cluster.command({ type: 'closeWorker', workerId: 'w1', incarnation: 1, cause: 'left' });
+    expect([[...cluster.machine.handlersInTurn], restoredHandlers()]).toEqual([[], []]);
   });
 });
 

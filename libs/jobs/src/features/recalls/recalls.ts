@@ -13,7 +13,7 @@ import type { ReadyClassEntry } from '../../model/tables/queues/ready-index.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { reservedFor } from '../../life-cycle/reserved-keys.js';
 import { answersRecalls, hasPlainQueue, isRecallable } from '../../services/placement/prefetch.js';
-import { hasRival, isBeingRecalled } from '../../services/placement/prefetch-order.js';
+import { hasRival, isBeingRecalled, lastOfEachLine } from '../../services/placement/prefetch-order.js';
 import { namedAncestorsOf } from '../../model/records/workflows/workflow.js';
 import { isStopping } from '../../model/records/jobs/phase.js';
 
@@ -82,13 +82,12 @@ export function recallAfterCommand(state: JobsState, entry: EntryContext, comman
   for (const worker of prefetched.workers()) {
     if (!answersRecalls(state.featureLevel, worker.description)) continue;
     const jobs = prefetched.of(worker);
-    // The worker's jobs have one priority and are in order, so whatever upsets one of them upsets the last.
-    const last = jobs.at(-1) as JobEntry;
+    const lastJobs = lastOfEachLine(state, jobs);
     const isAffected =
       subjects !== undefined &&
       (jobs.some((job) => isStopped(state, job, worker, subjects)) ||
-        hasRival(state, last, worker, reorderedClasses(state, last, subjects)));
-    if (isAffected || hasRival(state, last, worker, ready.grown)) recall(state, entry, worker);
+        lastJobs.some((last) => hasRival(state, last, worker, reorderedClasses(state, last, subjects))));
+    if (isAffected || lastJobs.some((last) => hasRival(state, last, worker, ready.grown))) recall(state, entry, worker);
   }
 }
 

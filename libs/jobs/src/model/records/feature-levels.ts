@@ -529,6 +529,9 @@ export const ISOLATION_LEVEL = 19;
 /** The feature level from which a job with a limit key can be prefetched, unless a limit applies to that key. */
 export const KEY_PREFETCH_LEVEL = 19;
 
+/** The feature level from which Celery workers take their queues in turn, and prefetch in that order. */
+export const QUEUE_TURNS_LEVEL = 19;
+
 /** The feature level from which a user's idempotency key is never dropped, and new keys are refused instead. */
 export const LASTING_KEYS_LEVEL = 19;
 

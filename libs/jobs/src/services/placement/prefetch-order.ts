@@ -6,6 +6,7 @@ import { isAssignedFirst } from '../../model/storage/ordered-jobs.js';
 import type { ReadyClassEntry } from '../../model/tables/queues/ready-index.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { answersRecalls, suitsPrefetching } from './prefetch.js';
+import { handlersInTurn, lineOf } from './queue-turns.js';
 import { workerFits } from './worker-fit.js';
 import { supportsFeature } from './worker-features.js';
 
@@ -40,6 +41,13 @@ export function isBeingRecalled(state: JobsState, worker: WorkerEntry): boolean 
   return oldest !== undefined && oldest.fencingToken.counter <= (worker.recalledThrough ?? 0);
 }
 
+/** A worker's prefetched jobs have one priority and are in order within each line, so a rival upsets one of these. */
+export function lastOfEachLine(state: JobsState, jobs: readonly JobEntry[]): readonly JobEntry[] {
+  const inTurn = handlersInTurn(state);
+  if (inTurn.size === 0) return jobs.slice(-1);
+  return [...new Map(jobs.map((job) => [lineOf(inTurn, job.spec), job])).values()];
+}
+
 /** Whether one of the classes has a job that the worker could run, and whose order prefetching `job` might upset. */
 export function hasRival(
   state: JobsState,
@@ -48,22 +56,26 @@ export function hasRival(
   classes: Iterable<ReadyClassEntry>,
   isPlanned = false,
 ): boolean {
+  const inTurn = handlersInTurn(state);
+  const line = lineOf(inTurn, job.spec);
   for (const other of classes) {
     const last = other.ready.last();
     if (last === undefined) continue;
     const block = state.queues.block(other.queue, state.timeMs);
     if (block === 'queuePaused') continue;
-    const comesFirst = (!isPlanned || block !== undefined) && isAssignedFirst(other, job);
+    // As on Redis, a queue whose turn has come waits for the tasks that a Celery worker has prefetched from other queues.
+    const isAhead = lineOf(inTurn, other) === line ? isAssignedFirst(other, job) : other.priority > job.priority;
+    const comesFirst = (!isPlanned || block !== undefined) && isAhead;
     // A less urgent job could start on another worker while `job` waits on this one.
     const isLessUrgent = last.priority < job.priority;
-    const competes = comesFirst || isLessUrgent || takeTurns(state, job.terms.queue, other.queue);
+    const competes = comesFirst || isLessUrgent || areReordered(state, job.terms.queue, other.queue);
     if (competes && workerFits(worker.description, other)) return true;
   }
   return false;
 }
 
-/** Whether something other than the priority and age of their jobs decides which of two queues goes next. */
-function takeTurns({ queues }: JobsState, queue: string, otherQueue: string): boolean {
+/** Whether a weight, fair turns or a cap on priority decides which of two queues goes next. */
+function areReordered({ queues }: JobsState, queue: string, otherQueue: string): boolean {
   if (queue === otherQueue || !queues.isInUse) return false;
   const usages = [queues.usage(queue), queues.usage(otherQueue)];
   return queues.isWeighted || usages.some(({ isFair, maxPriority }) => isFair || maxPriority < Infinity);

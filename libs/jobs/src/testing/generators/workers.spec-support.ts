@@ -1,4 +1,5 @@
 import type { AttemptEnd, RetryAdvice, RetryPolicy } from '../../model/records/jobs/job.js';
+import { QUEUE_TURNS_LEVEL } from '../../model/records/feature-levels.js';
 import { SECRETS_LABELS } from '../../model/records/secrets/secrets.js';
 import { offerLabels } from '../../model/records/workers/resources.js';
 import { featureLabels } from '../../services/placement/worker-features.js';
@@ -47,6 +48,7 @@ export const WORKER_GENERATORS: Generators<
         ...someLabels(situation),
         ...(dice.chance(0.95) && CURRENT_AGENT),
         ...(uses(situation, 17, 0.8) && featureLabels(['recalls'])),
+        ...(workerId === 'w2' && view.featureLevel >= QUEUE_TURNS_LEVEL && { 'celery.queue/default': 'default' }),
       },
       version: `1.${dice.integer(0, 2)}`,
     });

@@ -35,6 +35,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
   /** While the queue is re-indexed: the jobs that are not yet in `keys`, in `turns` or in the index of ready jobs. */
   unindexed: JobRange | undefined = undefined;
   resources: Resources | undefined = undefined;
+  lastTurn: number;
   readonly counts: Record<JobState, number> = {
     waiting: 0,
     ready: 0,
@@ -56,6 +57,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     public lastServed: number,
   ) {
     this.readyOrActive = new JobList(ready.lists.store.handles);
+    this.lastTurn = lastServed;
   }
 
   get weight(): number {

@@ -148,6 +148,11 @@ export class QueueTable implements SharingView {
     this.rows.change(setup);
   }
 
+  /** Moves the job's queue to the end of the Celery workers' rotation. */
+  endTurn(job: JobEntry): void {
+    this.of(job).lastTurn = this.nextServed();
+  }
+
   /** Refills the token bucket of a rate-limited queue when its next token is due, so that its jobs can start again. */
   fireTimer(setup: QueueSetup, timeMs: number): void {
     setup.settle(timeMs, 0);

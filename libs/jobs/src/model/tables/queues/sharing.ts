@@ -25,6 +25,8 @@ export interface QueueUsage {
   readonly resources: Resources | undefined;
   /** A number that is lowest for the queue that was served longest ago. It differs between replicas. */
   readonly lastServed: number;
+  /** Like `lastServed`, but it counts only the jobs that wait for the queue's turn on Celery workers. */
+  readonly lastTurn: number;
 }
 
 /** The assignable jobs that have the same key and the same requirements for a worker. A lane is never empty. */

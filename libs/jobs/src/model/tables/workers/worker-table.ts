@@ -7,6 +7,7 @@ import type { RowTable } from '../../rows/rows.js';
 import type { WorkerHold } from '../../records/workers/worker-hold.js';
 import type { PodWorker } from '../../records/workers/pod.js';
 import { ActiveSuspects } from './active-suspects.js';
+import { findCeleryHandlers } from './celery-handlers.js';
 import { PrefetchedJobs } from './prefetched-jobs.js';
 import { StoppedHandlerIndex } from './stopped-handler-index.js';
 import { WorkerEntry } from './worker-entry.js';
@@ -35,6 +36,7 @@ export class WorkerTable {
   /** How many attempts are active in pods, by the id of their launcher, which may have been forgotten. */
   private readonly attemptsInPods = new Map<string, number>();
   private changes = 0;
+  private celery: { readonly revision: number; readonly handlers: ReadonlySet<string> } | undefined = undefined;
 
   constructor(
     private readonly maxOffline: number,
@@ -48,6 +50,14 @@ export class WorkerTable {
    */
   get revision(): number {
     return this.changes;
+  }
+
+  /** The handlers that the online Celery workers run. */
+  get celeryHandlers(): ReadonlySet<string> {
+    if (this.celery?.revision !== this.changes) {
+      this.celery = { revision: this.changes, handlers: findCeleryHandlers(this.byId.values()) };
+    }
+    return this.celery.handlers;
   }
 
   get online(): number {
