@@ -230,7 +230,8 @@ export {
 export type { ChatKind } from './cluster/notifications.js';
 export { resourceProblem } from './specs/demands.js';
 export { readStepsAhead } from './specs/job-spec.js';
-export { changedValuesFromWire, checkScheduleValues, isMissingValue } from './workflows/parameter-values.js';
+export { isMissingValue } from './workflows/parameter-values.js';
+export { changedValuesFromWire, checkScheduleValues } from './workflows/run-values.js';
 export { sendMessageFromWire } from './durable-steps/messages.js';
 export type { JournalSupport } from './workers/attempts.js';
 export { checkSignalName, signalRequestFromWire } from './workflows/signals.js';

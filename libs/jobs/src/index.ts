@@ -178,7 +178,7 @@ export {
 } from './model/records/workflows/parameter-types.js';
 export type { Progress } from './features/workflows/inner-progress.js';
 export { progressAt } from './features/workflows/inner-progress.js';
-export { ITEM_ROOT, parameterPathsOf, pathsReadBy } from './features/workflows/step-paths.js';
+export { parameterPathsOf, pathsReadBy } from './features/workflows/step-paths.js';
 export {
   findSignal,
   MAX_KEPT_SIGNAL_BYTES,
@@ -497,7 +497,14 @@ export { hasLaterPayload, keepsHandlerInput, submittedSpec } from './model/recor
 export { dueAtMs, durationMs, runTimesOf, startedAtMs } from './model/records/schedules/run-times.js';
 export type { RunTimes } from './model/records/schedules/run-times.js';
 export { hasTraceContext, isTraceLabel, withoutTraceContext } from './model/records/jobs/trace-context.js';
-export { PARAMETERS_ROOT } from './features/workflows/read-parameter.js';
+export { ITEM_ROOT, PARAMETERS_ROOT } from './model/records/workflows/conditions.js';
+export {
+  keyFromItem,
+  keyFromParameters,
+  keyParameterOf,
+  MAX_LIMIT_KEY_CHARACTERS,
+  takesKeyFromItem,
+} from './services/parameters/limit-key-paths.js';
 export type { Parameter, ParameterType, ParameterValue, RunInputs } from './model/records/workflows/parameter.js';
 export {
   carriedInputs,

@@ -666,6 +666,12 @@ export interface JobOptions {
    */
   readonly limitKey?: string;
   /**
+   * Takes `limitKey` from a parameter, as in `params.account`. A step with `forEach` or `items` can take it from
+   * each item instead, as in `item` or `item.account`. Not together with `limitKey`. Responses show the key that
+   * a job got in `limitKey`.
+   */
+  readonly limitKeyFrom?: string;
+  /**
    * If set, the job is an array: it runs several times, once for each index starting at 0.
    * A number is short for `{ size }`.
    */

@@ -20,11 +20,12 @@ import {
   waitReasons,
 } from '@synod/contracts';
 import { CronError, dateAt, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
-import { expiryMs, matchesFilter, notBeforeMs, withoutTraceContext, type ScheduleSpec } from '@synod/jobs';
+import { expiryMs, keyFromItem, keyFromParameters, matchesFilter, notBeforeMs, takesKeyFromItem, withoutTraceContext, type ScheduleSpec } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
 
 export type { Selection } from '@synod/contracts';
-export type { JobFilter as CheckedFilter, Parameter, Task } from '@synod/jobs';
+export type { JobFilter as CheckedFilter, Task } from '@synod/jobs';
+export type CheckedSchedule = Omit<ScheduleSpec, 'timing'>;
 
 export const clusterRules = {
   cancelJobFromWire,
@@ -38,6 +39,8 @@ export const clusterRules = {
   expiryMs,
   jobSpecFromWire,
   jobStates,
+  keyFromItem,
+  keyFromParameters,
   listJobsFromWire,
   matchesFilter,
   notBeforeMs,
@@ -45,13 +48,14 @@ export const clusterRules = {
   sendMessageFromWire,
   submitJobFromWire,
   submitJobsFromWire,
+  takesKeyFromItem,
   triggerScheduleFromWire,
   waitReasons,
   withoutTraceContext,
 };
 
 /** Validates a schedule together with its timing. */
-function readSchedule(request: WireSetScheduleRequest): Omit<ScheduleSpec, 'timing'> {
+function readSchedule(request: WireSetScheduleRequest): CheckedSchedule {
   const query = setScheduleFromWire(request);
   const { spec } = query.command(undefined);
   try {

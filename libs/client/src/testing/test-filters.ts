@@ -37,7 +37,7 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
 }
 
 function taskOf(spec: WireJobSpec): Task {
-  if (!spec.handler) return clusterRules.jobSpecFromWire({ ...spec, labels: {} }).task;
+  if (!spec.handler) return clusterRules.jobSpecFromWire({ ...spec, labels: {}, limitKeyFrom: '' }).task;
   const { handler, payload, secretPayload } = spec.handler;
   return { kind: 'handler', handler, payload: secretPayload ? '' : Buffer.from(payload).toString('base64') };
 }

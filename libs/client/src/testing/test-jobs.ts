@@ -63,6 +63,7 @@ import {
   type TestJob,
 } from './test-job.js';
 import { TestKeys } from './test-keys.js';
+import { takeLimitKey } from './test-limit-keys.js';
 import { TestMessages } from './test-messages.js';
 import { partsOf, TestParents } from './test-parents.js';
 import { TestSuccessors } from './test-successors.js';
@@ -458,6 +459,7 @@ export class TestJobs {
     if (replaced) {
       pending.spec = this.reservedKeys.applyReplacement({ ...spec, queue: pending.spec.queue });
       pending.job.spec = pending.spec;
+      takeLimitKey(pending);
     }
     return { jobId: pending.job.jobId, replayed: false, duplicate: true };
   }
@@ -475,6 +477,7 @@ export class TestJobs {
     };
     const journal = new TestJournal();
     this.jobs.set(jobId, { spec, job, journal, signalKeys: new Set(), failedAttempts: 0, snoozes: 0, ...pendingEnd() });
+    takeLimitKey(this.find(jobId));
     return jobId;
   }
 

@@ -4,6 +4,7 @@ import { allowedFailuresOf, allowsFailedItems, hasSucceeded } from './allowed-fa
 import { earlierSteps, nameOf, neededSteps, readItems, type NotRun } from './child-inputs.js';
 import { EXPIRY_REASON } from './test-expiry.js';
 import { hasFinished, hasStarted, type ChildPlace, type FinalState, type TestJob } from './test-job.js';
+import { takeLimitKey } from './test-limit-keys.js';
 import { testTime } from './test-time.js';
 
 /** What workflows and arrays need from the store of jobs. */
@@ -95,6 +96,8 @@ export class TestParents {
     const { forEach = '', items = [] } = child.place?.step ?? {};
     const decision = decideByNeeds(child) ?? (forEach === '' ? items : readItems(child, forEach));
     if ('state' in decision) return this.finishWithoutRunning(child, decision);
+    const problem = takeLimitKey(child);
+    if (problem !== undefined) return this.finishWithoutRunning(child, { state: 'failed', reason: problem });
     if (this.jobs.hold(child)) return;
     if (forEach !== '' || items.length > 0) this.start(child, decision);
     else if (child.spec.array) this.start(child);

@@ -14,13 +14,13 @@ import type {
 } from '../schedules/schedule-types.js';
 import type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from '../schedules/schedules.js';
 import { refusedValue } from '../values/text-of.js';
-import { clusterRules, type Parameter } from './cluster-rules.js';
+import { clusterRules, type CheckedSchedule } from './cluster-rules.js';
 import { readRequest } from './read-request.js';
 import type { TestJobs } from './test-jobs.js';
 import { TestKeys } from './test-keys.js';
 import { testTime } from './test-time.js';
 
-type Stored = WireScheduleInput & { revision: number; fired: number; skipped: number; params: readonly Parameter[] };
+type Stored = WireScheduleInput & { revision: number; fired: number; skipped: number; checkedSpec: CheckedSchedule };
 
 /** Records the schedules of a test client. A schedule never fires by itself, but `trigger` runs its job. */
 export class TestSchedules {
@@ -53,7 +53,7 @@ export class TestSchedules {
   ): SetScheduleResult {
     const spec = scheduleSpecToWire(definition);
     const { SetSchedule } = services.ScheduleService.service;
-    const { params = [] } = this.jobs.values.sendSpecs([spec.job], () =>
+    const checkedSpec = this.jobs.values.sendSpecs([spec.job], () =>
       readRequest(SetSchedule, { scheduleId, spec, file }, clusterRules.readSchedule),
     );
     this.checkRevision(scheduleId, ifRevision);
@@ -64,7 +64,7 @@ export class TestSchedules {
       this.schedules.set(scheduleId, {
         scheduleId,
         spec,
-        params,
+        checkedSpec,
         paused,
         file,
         createdAtMs: nowMs,
@@ -76,7 +76,7 @@ export class TestSchedules {
     if (isDeepStrictEqual(scheduleOf(stored).spec, scheduleOf({ spec }).spec)) {
       return { revision: stored.revision, change: 'unchanged' };
     }
-    Object.assign(stored, { spec, params, file, revision: stored.revision + 1, changedAtMs: nowMs });
+    Object.assign(stored, { spec, checkedSpec, file, revision: stored.revision + 1, changedAtMs: nowMs });
     return { revision: stored.revision, change: 'updated' };
   }
 
@@ -113,7 +113,7 @@ export class TestSchedules {
     const given = checked('TriggerScheduleRequest', { scheduleId, overlap, date, idempotencyKey, params });
     readRequest(services.ScheduleService.service.TriggerSchedule, writeTriggerScheduleRequest(given), (request) => {
       clusterRules.triggerScheduleFromWire(request);
-      clusterRules.checkScheduleValues(this.find(scheduleId).params, request.params);
+      clusterRules.checkScheduleValues(this.find(scheduleId).checkedSpec, request.params);
     });
     const key = idempotencyKey ? `${idempotencyKey} of the schedule ${scheduleId}` : '';
     const known = this.triggerKeys.answerTo<TriggerResult>(key, { params, date });

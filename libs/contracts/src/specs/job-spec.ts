@@ -9,6 +9,7 @@ import {
   neededFeatures,
   namesSecretFiles,
   CHILD_JOBS_LABEL,
+  resolveParameters,
   SECRETS_LABEL,
   withInputs,
 } from '@synod/jobs';
@@ -49,13 +50,14 @@ import {
 import { SPEC_MAX_BYTES, WORKFLOW_MAX_BYTES } from '../limits.js';
 import { withoutInheritedContainer } from './on-failure-image.js';
 import { checkOptions } from './option-rules.js';
+import { checkLimitKeys } from '../workflows/limit-key-paths.js';
 import { checkReferences } from '../workflows/parameter-references.js';
 import { hasParameters, readSubmittedParameters, refuseParameters } from '../workflows/parameters.js';
 import { isPlacementOpen, readPlacement } from './placement.js';
 import { checkPoll, readPollPolicy } from './poll-policy.js';
 import { inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from '../validation/reader.js';
 import { readRetryPolicy } from './retry-policy.js';
-import { labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE, UNIQUE_KEY_RULE } from '../validation/rules.js';
+import { labels, LIMIT_KEY_RULE, PATH_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE, UNIQUE_KEY_RULE } from '../validation/rules.js';
 import { readNestedTask, refuseNestedFields } from '../workflows/nested-workflows.js';
 import { parameterToWire, specParametersToWire } from '../workflows/run-inputs.js';
 import { checkWait, readWaitTask } from '../workflows/signals.js';
@@ -125,6 +127,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     poll: inside(readPollPolicy),
     keep: inside(readKeepPolicy),
     limitKey: orNone(text(LIMIT_KEY_RULE)),
+    limitKeyFrom: orNone(text(PATH_RULE)),
     uniqueKey: orNone(text(UNIQUE_KEY_RULE)),
     alias: orNone(text(UNIQUE_KEY_RULE)),
     maxDelayMs: orNone(span(DELAY_MAX_MS)),
@@ -150,8 +153,8 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
 
 /**
  * Validates and converts a job spec, like {@link jobSpecFromWire}, but doesn't throw. Each problem is added to
- * `violations`, and the result is valid only if no problem was added. `step` is given if the spec belongs to a
- * workflow step. Its `isLoop` is true if the step runs once for each item of a list.
+ * `violations`, and the result is valid only if no problem was added. `within` is given if the spec belongs to a
+ * workflow step or an `onFailure` job. A step's `isLoop` is true if the step runs once for each item of a list.
  * `scheduleParameters` are those of the job's schedule.
  */
 export function readJobSpec(
@@ -159,9 +162,10 @@ export function readJobSpec(
   prefix: string,
   violations: Violations,
   defaults: SpecDefaults = CLUSTER_DEFAULTS,
-  step?: { readonly isLoop: boolean },
+  within?: { readonly isLoop: boolean } | 'onFailure',
   scheduleParameters?: readonly Parameter[],
 ): JobSpec {
+  const step = within === 'onFailure' ? undefined : within;
   const isLoop = step?.isLoop ?? false;
   const given = readTask(wire, prefix, violations, defaults);
   const isNested = given.kind === 'workflow' && step !== undefined;
@@ -179,7 +183,7 @@ export function readJobSpec(
   const features = neededFeatures(task, fields.startToCloseTimeoutMs);
   if (features.length > 0) spec.workerLabels = { ...spec.workerLabels, ...featureLabels(features) };
   const own = !isNested && hasParameters(wire) ? readSubmittedParameters(wire, prefix, violations) : undefined;
-  if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));
+  const declared = scheduleParameters ?? own?.declared;
   checkOptions('job', spec, prefix, violations);
   checkPoll(spec, prefix, violations);
   checkOptions(step === undefined ? 'notStep' : 'step', spec, prefix, violations);
@@ -192,16 +196,17 @@ export function readJobSpec(
   if (task.kind === 'workflow') {
     if (!isNested) refuseNestedFields(wire, prefix, violations);
     checkWorkflow(spec, task.steps, prefix, violations, isNested);
-    checkReferences(
-      task.steps,
-      task.params ?? scheduleParameters ?? own?.declared ?? [],
-      pathOf(prefix, 'workflow'),
-      violations,
-    );
+    checkReferences(task.steps, task.params ?? declared ?? [], pathOf(prefix, 'workflow'), violations);
     // A workflow that names no queue gets the queue of its first step, instead of the default queue. Otherwise a caller
     // whose access token covers only the steps' queues could not submit the workflow.
     if (!wire.queue) spec.queue = task.steps[0]?.job.queue ?? spec.queue;
   }
+  const mayReadKeys = task.kind === 'workflow' || (spec.limitKeyFrom ?? onFailure ?? declared) !== undefined;
+  if (within === undefined && mayReadKeys) {
+    const values = own?.inputs.params ?? resolveParameters(declared ?? []);
+    checkLimitKeys(spec, declared ?? [], values, prefix, violations);
+  }
+  if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));
   const maxBytes = maxBytesOf(task);
   // The size of a nested workflow is part of the outermost one's.
   if (!violations.any && !isNested && specBytesBound(spec) > maxBytes) {
@@ -282,7 +287,7 @@ function readOnFailure(
     return undefined;
   }
   refuseParameters(wire, field, 'it gets the parameters of the job that failed', violations);
-  const spec = readJobSpec(wire, field, violations, defaults);
+  const spec = readJobSpec(wire, field, violations, defaults, 'onFailure');
   checkOptions('onFailure', spec, field, violations);
   refuseAliases(spec, field, violations);
   const { task } = spec;

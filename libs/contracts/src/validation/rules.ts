@@ -50,6 +50,8 @@ export const JOB_ID_RULE: TextRule = {
 };
 export const IDEMPOTENCY_KEY_RULE: TextRule = printable(IDEMPOTENCY_KEY_MAX_CHARACTERS);
 export const LIMIT_KEY_RULE: TextRule = printable(LIMIT_KEY_MAX_CHARACTERS);
+/** A path into a result, a parameter or an item. Its syntax is checked where its meaning is known. */
+export const PATH_RULE: TextRule = { maxCharacters: 256 };
 export const UNIQUE_KEY_RULE: TextRule = printable(UNIQUE_KEY_MAX_CHARACTERS);
 export const SUBMITTER_RULE: TextRule = printable(SUBMITTER_MAX_CHARACTERS);
 export const SOURCE_FILE_RULE: TextRule = printable(SOURCE_FILE_MAX_CHARACTERS);

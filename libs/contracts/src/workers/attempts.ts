@@ -315,6 +315,7 @@ const NOT_FOR_WORKERS = [
   'onFailure',
   'constraints',
   'inputs',
+  'limitKeyFrom',
 ] as const;
 
 /**

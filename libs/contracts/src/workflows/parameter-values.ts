@@ -1,9 +1,10 @@
-import { problemWithoutPattern, resolveParameters, totalSizeProblem, typeProblem } from '@synod/jobs';
+import { problemWithoutPattern, resolveParameters, totalSizeProblem } from '@synod/jobs';
 import type { Parameter, ParameterValue } from '@synod/jobs';
 import { PARAMETERS_MAX } from '@synod/wire';
 import type { FieldViolation } from '@synod/wire';
 import { matchesPattern } from './parameter-patterns.js';
-import { shown, Violations } from '../validation/violations.js';
+import { shown } from '../validation/violations.js';
+import type { Violations } from '../validation/violations.js';
 
 /** Values for parameters by name, as a caller gave them. */
 export type GivenValues = Readonly<Record<string, string>>;
@@ -60,38 +61,4 @@ export function isMissingValue({ description }: FieldViolation): boolean {
 export function checkTotalSize(values: readonly ParameterValue[], path: string, violations: Violations): void {
   const problem = totalSizeProblem(values);
   if (problem !== undefined) violations.add('', path, problem);
-}
-
-/** Checks the values that a trigger or a backfill gives for a schedule's parameters. Throws `invalidRequest`. */
-export function checkScheduleValues(declared: readonly Parameter[] = [], given: GivenValues = {}): void {
-  const violations = new Violations();
-  readValues(declared, given, 'params', violations);
-  violations.throwIfAny();
-}
-
-/**
- * Returns the values of a run, with those that the field `params` of a request replaces. A given value must fit both
- * the run's type and the schedule's present declaration. Throws `invalidRequest`.
- */
-export function changedValuesFromWire(
-  wire: unknown,
-  values: readonly ParameterValue[],
-  declared: readonly Parameter[],
-): readonly ParameterValue[] {
-  const violations = new Violations();
-  const given = new Map(Object.entries(readGivenValues(wire, '', 'params', violations)));
-  const changeable = declared.filter(({ name }) => values.some((value) => value.name === name));
-  for (const [name, value] of given) {
-    const parameter = changeable.find((known) => known.name === name);
-    const type = values.find((known) => known.name === name)?.type;
-    const problem =
-      parameter === undefined || type === undefined
-        ? `is not a parameter of both the run and its schedule: ${knownNames(changeable)}`
-        : (valueProblem(parameter, value) ?? typeProblem(type, value));
-    if (problem !== undefined) violations.add('', `params[${shown(name)}]`, problem);
-  }
-  const changed = values.map((value) => ({ ...value, value: given.get(value.name) ?? value.value }));
-  checkTotalSize(changed, 'params', violations);
-  violations.throwIfAny();
-  return changed;
 }

@@ -3,7 +3,7 @@ import type { WireJobSpecInput, WireParameterInput, WireScheduleSpecInput, WireS
 import { assignmentToWire } from '../workers/attempts.js';
 import { overTheWire, violatedFields, wireSpec } from '../contracts.spec-support.js';
 import { jobSpecFromWire, jobSpecToWire } from '../specs/job-spec.js';
-import { checkScheduleValues } from './parameter-values.js';
+import { checkScheduleValues } from './run-values.js';
 import { setScheduleFromWire, triggerScheduleFromWire } from '../schedules/schedules.js';
 
 const exec = { command: 'true' };
@@ -58,7 +58,7 @@ describe('the value of a parameter', () => {
 
   it('is refused with the known names if its name is unknown, and missed if it has no default', () => {
     const declared = ['region', 'day'].map((name) => ({ name, type: 'string' }) as const);
-    const check = () => checkScheduleValues(declared, { regoin: 'eu', day: '1' });
+    const check = () => checkScheduleValues({ job: read({ exec }), params: declared }, { regoin: 'eu', day: '1' });
     expect(violatedFields(check)).toEqual(['params["regoin"]', 'params["region"]']);
     expect(check).toThrow(/known are region, day/);
     expect(violatedFields(() => read({ exec, paramValues: { x: '1' } }))).toEqual(['spec.param_values["x"]']);

@@ -24,6 +24,7 @@ import {
 import { refuseParameters } from './parameters.js';
 import { checkOptions } from '../specs/option-rules.js';
 import { integer, messageReader } from '../validation/reader.js';
+import { PATH_RULE } from '../validation/rules.js';
 import { boundOfSteps, encodeStepsAhead } from '../formats/spec-bytes.js';
 import { checkNestedStep, stepsReadByParameters, withBoundedFanOut } from './nested-workflows.js';
 import { CopiedBytes, stepInheritance } from './step-inheritance.js';
@@ -43,7 +44,6 @@ const NAME_RULE = {
   required: true,
 };
 const CONDITION_RULE = { maxCharacters: MAX_CONDITION_CHARACTERS };
-const PATH_RULE = { maxCharacters: 256 };
 export const NEEDED_ENDS: readonly string[] = ['succeeded', 'ran', 'failed', 'finished', 'watched'];
 const MAX_SHOWN_STEPS = 10;
 /** Inheriting this many variables takes about as long as reading a step. */

@@ -1,6 +1,7 @@
 import { graphOf, hasEnded, hasItems, isNested, ChildStates, stepsOf } from '@synod/jobs';
 import type { JobRecord, JobsView, ChildPlace, ChildrenRecord } from '@synod/jobs';
 import { heldStepReason } from './awaited-run-reason.js';
+import { hasOnlyUncreatedItems, pauseOfItem, pausesOfWaitingItems } from './item-key-reasons.js';
 import type { PendingReason } from './pending-reason.js';
 import { podReason } from './pod-reasons.js';
 
@@ -69,7 +70,7 @@ export function sampleChildren(
       if (job === undefined) continue;
       const childJobName = `${name}.${step?.name ?? index}`;
       const inner =
-        state === 'ready' || job.parts?.size === 0
+        state === 'ready' || job.parts?.size === 0 || hasOnlyUncreatedItems(job)
           ? { pending: [{ name: childJobName, job }], isWorking: false }
           : sampleChildren(view, job, childJobName, visited);
       pending.push(...inner.pending);
@@ -80,7 +81,8 @@ export function sampleChildren(
 }
 
 /** Explains why a running workflow or array has postponed the creation of its next child jobs, if it has. */
-export function postponedReasons(view: JobsView, { jobId, spec, parts }: JobRecord): readonly PendingReason[] {
+export function postponedReasons(view: JobsView, job: JobRecord): readonly PendingReason[] {
+  const { jobId, spec, parts } = job;
   // A parent also pauses for a millisecond to keep log entries small. That is no obstacle.
   if (parts === undefined || parts.resumeAtMs <= view.timeMs + 1) return [];
   if (spec.broadcast && parts.size === 0) {
@@ -89,6 +91,8 @@ export function postponedReasons(view: JobsView, { jobId, spec, parts }: JobReco
       { code: 'noWorkers', message, remedy: `start such a worker, or: synod job cancel ${jobId}`, untilMs: undefined },
     ];
   }
+  const pauses = pausesOfWaitingItems(view, job);
+  if (pauses.length > 0) return pauses;
   const message = 'the cluster holds as many unfinished jobs as it may, so no more child jobs are created';
   return [{ code: 'clusterFull', message, remedy: 'wait, or cancel jobs that are not needed', untilMs: undefined }];
 }
@@ -114,6 +118,8 @@ export function pendingReasonOfTurn(view: JobsView, { parent, index }: ChildPlac
   if (open.length > 0)
     return because('needs', `it waits for the end of ${names.join(', ')}${more}`, `${parent}.${names[0]}`);
   if (parts.turn === 'wanted') return because('overlap', `${parent} waits for its turn`);
+  const pause = pauseOfItem(view, job, index);
+  if (pause !== undefined) return pause;
   const maxRunning = spec.array?.maxRunning ?? 0;
   return maxRunning > 0
     ? because('arrayFull', `${parent} runs ${maxRunning} at a time`)

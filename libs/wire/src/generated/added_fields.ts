@@ -402,6 +402,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "JobSpec.cleanUpTimeoutMs",
   "JobSpec.consumer",
   "JobSpec.keep",
+  "JobSpec.limitKeyFrom",
   "JobSpec.maxDelayMs",
   "JobSpec.onDuplicate",
   "JobSpec.paramValues",

@@ -886,6 +886,7 @@ export interface ReadJobSpec {
   readonly retry?: ReadRetryPolicy;
   readonly onFailure?: ReadJobSpec;
   readonly limitKey?: string;
+  readonly limitKeyFrom?: string;
   readonly array?: ReadArraySpec;
   readonly broadcast?: boolean;
   readonly resources?: Readonly<Record<string, number>>;
@@ -931,6 +932,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.retry) read.retry = readRetryPolicy(wire.retry);
   if (wire.onFailure) read.onFailure = readJobSpec(wire.onFailure);
   if (wire.limitKey) read.limitKey = wire.limitKey;
+  if (wire.limitKeyFrom) read.limitKeyFrom = wire.limitKeyFrom;
   if (wire.array) read.array = readArraySpec(wire.array);
   if (wire.broadcast) read.broadcast = wire.broadcast;
   if (isFilled(wire.resources)) read.resources = wire.resources;
@@ -3446,6 +3448,7 @@ export interface GivenJobSpec {
   readonly retry?: GivenRetryPolicy | null | undefined;
   readonly onFailure?: GivenJobSpec | null | undefined;
   readonly limitKey?: string | undefined;
+  readonly limitKeyFrom?: string | undefined;
   readonly array?: GivenArraySpec | null | undefined;
   readonly broadcast?: boolean | undefined;
   readonly resources?: Readonly<Record<string, number>> | undefined;
@@ -3490,6 +3493,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     retry: given.retry && writeRetryPolicy(given.retry),
     onFailure: given.onFailure && writeJobSpec(given.onFailure),
     limitKey: given.limitKey,
+    limitKeyFrom: given.limitKeyFrom,
     array: given.array && writeArraySpec(given.array),
     broadcast: given.broadcast,
     resources: given.resources,

@@ -2634,6 +2634,10 @@ const schema: unknown = {
                   "type": "string",
                   "id": 27
                 },
+                "limitKeyFrom": {
+                  "type": "string",
+                  "id": 560
+                },
                 "array": {
                   "type": "ArraySpec",
                   "id": 28

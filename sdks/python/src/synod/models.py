@@ -380,6 +380,10 @@ class JobSpec(TypedDict, total=False):
     limit_key: str
     """Groups jobs for a concurrency limit. Among a queue's jobs with the same limit_key, at most
     max_running_per_key (a queue setting) run at once. At most 256 characters."""
+    limit_key_from: str
+    """Takes limit_key from a parameter, as in `params.account`. A step with for_each or `items` can take it
+    from each item instead, as in `item` or `item.account`. Not together with limit_key. Responses show
+    the key that a job got in limit_key."""
     array: ArraySpec | int
     """If set, the job is an array: it runs several times, once for each index starting at 0."""
     broadcast: bool
@@ -883,6 +887,10 @@ class JobOptions(TypedDict, total=False):
     limit_key: str
     """Groups jobs for a concurrency limit. Among a queue's jobs with the same limit_key, at most
     max_running_per_key (a queue setting) run at once. At most 256 characters."""
+    limit_key_from: str
+    """Takes limit_key from a parameter, as in `params.account`. A step with for_each or `items` can take it
+    from each item instead, as in `item` or `item.account`. Not together with limit_key. Responses show
+    the key that a job got in limit_key."""
     array: ArraySpec | int
     """If set, the job is an array: it runs several times, once for each index starting at 0."""
     broadcast: bool
@@ -1018,6 +1026,10 @@ class WorkflowOptions(TypedDict, total=False):
     limit_key: str
     """Groups jobs for a concurrency limit. Among a queue's jobs with the same limit_key, at most
     max_running_per_key (a queue setting) run at once. At most 256 characters."""
+    limit_key_from: str
+    """Takes limit_key from a parameter, as in `params.account`. A step with for_each or `items` can take it
+    from each item instead, as in `item` or `item.account`. Not together with limit_key. Responses show
+    the key that a job got in limit_key."""
     array: ArraySpec | int
     """If set, the job is an array: it runs several times, once for each index starting at 0."""
     broadcast: bool

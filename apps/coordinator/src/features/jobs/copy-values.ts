@@ -21,6 +21,6 @@ export function withOtherValues(
       `Job ${jobId} is not a run of an existing schedule, so its copy can't get other values: submit its job file with them.`,
     );
   }
-  const params = changedValuesFromWire(given, spec.inputs?.params ?? [], schedule.spec.params ?? []);
+  const params = changedValuesFromWire(given, spec, schedule.spec.params ?? []);
   return { ...job, spec: withInputs(spec, { ...spec.inputs, params }) };
 }

@@ -70,7 +70,7 @@ function checkQuery(
 ): void {
   // A schedule without times still has days, and what those have made outdated can be repaired.
   if (!(missing && downstream)) requireTiming(record, downstream ? 'repair' : 'backfill');
-  checkScheduleValues(record.spec.params, params);
+  checkScheduleValues(record.spec, params);
   if (downstream && !usesDefaults(record, params)) {
     const problem =
       "needs the default parameters, because other runs don't count for their day and make nothing outdated";

@@ -36,7 +36,7 @@ function checked({ view, wallMs, authorize }: TriggerModules, command: TriggerSc
   const record = view.schedule(scheduleId);
   if (record === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
   authorize(record);
-  checkScheduleValues(record.spec.params, command.params);
+  checkScheduleValues(record.spec, command.params);
   const [today = ''] = datesOf(record, [wallMs()]);
   const dayTimes = dayTimesField(view, new ScheduleTimes(view), record, [command.date ?? today]);
   return { ...command, revision: record.revision, today, ...dayTimes };

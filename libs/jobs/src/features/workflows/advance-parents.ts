@@ -5,7 +5,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import { continueChange } from './change-parent.js';
 import { runCleanUp } from './clean-up.js';
-import { createArrayTasks, createSteps, createWorkflowItems } from './create-children.js';
+import { createArrayTasks, createKeyedItems, createSteps, createWorkflowItems } from './create-children.js';
 import { countFatalFailures } from './fatal-failures.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
@@ -13,6 +13,7 @@ import { cancelWithUpstream, mayCheckUpstreams } from '../run-waits/cancel-with-
 import { advanceRunWaits } from '../run-waits/run-wait-step.js';
 import { failParent, finishParent } from '../../life-cycle/end-parent.js';
 import { isStopping } from '../../model/records/jobs/phase.js';
+import { takesKeyFromItem } from '../../services/parameters/limit-key-paths.js';
 
 /**
  * Updates each workflow or array job (a "parent") whose child jobs were affected by the last command. The parent
@@ -50,6 +51,7 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
   if (isStopping(parent)) cancelRest(state, entry, parent);
   else if (parts.steps.length > 0) createSteps(state, entry, parent);
   else if (spec.task.kind === 'workflow') createWorkflowItems(state, entry, parent);
+  else if (takesKeyFromItem(spec)) createKeyedItems(state, entry, parent);
   else createArrayTasks(state, entry, parent);
   if (upstreamsOf(spec).length > 0) advanceRunWaits(state, entry, parent, budgetFor(state, entry, 'children'));
   continueChange(state, entry, parent);

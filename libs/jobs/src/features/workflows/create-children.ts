@@ -39,6 +39,9 @@ import { forgetKeptJob } from '../../life-cycle/keep-jobs.js';
 import { reserveAliases } from '../../life-cycle/aliases.js';
 import { failParent } from '../../life-cycle/end-parent.js';
 import { failJob } from '../../life-cycle/finish-job.js';
+import { specCharge } from '../../model/storage/charges.js';
+import { withFoundKey } from '../../services/parameters/limit-key-paths.js';
+import { keyedItemsInOrder } from './keyed-item-order.js';
 
 // The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one
 // therefore needs a new feature level.
@@ -79,7 +82,8 @@ const VALUE_UNITS_PER_READ_UNIT = 32;
 const MAX_LOOP_UNITS = 2 ** 22;
 /**
  * How long a parent job waits before it tries again to create child jobs. It has to wait when the cluster is at its
- * limit of unfinished jobs below feature level 12, or when a broadcast job has no matching worker yet.
+ * limit of unfinished jobs below feature level 12, when a broadcast job has no matching worker yet, or when its next
+ * items wait for their keys.
  */
 export const RETRY_INTERVAL_MS = 1_000;
 
@@ -126,7 +130,8 @@ function createDueSteps(state: JobsState, entry: EntryContext, parent: ParentEnt
     if (!claimTurn(state, entry, parent)) return;
     gate?.noteCreated(index);
     if (step.forEach !== undefined) loopUnits = (loopUnits ?? 0) + units;
-    const defined = withParameters(forThisRun(state, parent, stepSpec(parent.spec, step)), decision.params);
+    const ofRun = forThisRun(state, parent, stepSpec(parent.spec, step));
+    const defined = withFoundKey(withParameters(ofRun, decision.params), decision.key);
     const spec = state.specs.share(storedInputsOf(parts, index) ? withValuesNeeded(defined, true) : defined);
     const job = createChild(state, entry, parent, spec, { parent: jobId, index, step: step.name });
     entry.createdSteps = (entry.createdSteps ?? 0) + 1;
@@ -178,6 +183,35 @@ export function createWorkflowItems(state: JobsState, entry: EntryContext, paren
     if ('params' in given) beginJob(state, entry, job);
     else failJob(state, entry, job, given.reason);
   }
+}
+
+/**
+ * Creates the next jobs of a step whose items have keys of their own. The step has no window of ready items, because
+ * the queue can take turns only among the keys that it sees. An item without a usable key fails.
+ */
+export function createKeyedItems(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+  const { parts, spec, jobId } = parent;
+  const maxLive = spec.array?.maxRunning || Infinity;
+  const taskSpec = forThisRun(state, parent, arrayTaskSpec(spec));
+  const items = keyedItemsInOrder(state, parent);
+  while (parts.live.size < maxLive && canCreateChildOrDefer(state, entry, parent)) {
+    // The items that are ready may wait for their keys for days, so they may not advance the step when room is free.
+    const isThrottled = parts.states.counts.ready > 0 && throttlesArrays(state, parent);
+    if (isThrottled || state.queues.find(spec.queue)?.unindexed !== undefined) return tryAgainLater(entry, parent);
+    const next = items.next();
+    if (next.done) return next.value ? tryAgainLater(entry, parent) : undefined;
+    const { index, key } = next.value;
+    // Each item has a spec of its own to hash, which counts like reading a result of that size.
+    entry.readUnits = (entry.readUnits ?? 0) + specCharge(taskSpec);
+    const shared = state.specs.share(withFoundKey(taskSpec, key));
+    const job = createChild(state, entry, parent, shared, { parent: jobId, index });
+    if ('problem' in key) failJob(state, entry, job, key.problem);
+    else beginJob(state, entry, job);
+  }
+}
+
+function tryAgainLater({ timeMs }: EntryContext, { parts }: ParentEntry): void {
+  parts.resumeAtMs = timeMs + RETRY_INTERVAL_MS;
 }
 
 /** Creates the next child jobs (tasks) of an array job, or of a broadcast job, which runs one task on each worker. */

@@ -21,6 +21,8 @@ import { excerpt, itemsOf, plainText } from '../../model/records/workflows/resul
 import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/values/kept-values.js';
 import { storedInputsOf, unsendableResultsOf } from '../../model/tables/jobs/stored-inputs.js';
 import { graphOf } from '../../model/records/workflows/step-graph.js';
+import { keyFromParameters } from '../../services/parameters/limit-key-paths.js';
+import type { FoundKey } from '../../services/parameters/limit-key-paths.js';
 
 export interface ReadyStep {
   readonly state: 'ready';
@@ -29,6 +31,8 @@ export interface ReadyStep {
   readonly skipped?: ReadonlySet<number>;
   /** The parameters of a nested workflow, except for those that come from its item. */
   readonly params?: readonly ParameterValue[];
+  /** The key that the step takes from a parameter. */
+  readonly key?: FoundKey | undefined;
 }
 
 type StepDecision = NotRun | ReadyStep;
@@ -51,9 +55,11 @@ export function decideStep(
     const given = parametersOfStep(parts, index, inputs, featureLevel);
     return 'params' in given ? { ...decision, ...given } : given;
   }
+  const key = keyFromParameters(step.job, inputs?.params);
+  if (key !== undefined && 'problem' in key) return { state: 'failed', reason: key.problem };
   const problem = problemOfAlteredResults(parts, index, featureLevel);
   if (problem !== undefined) return { state: 'failed', reason: problem };
-  return byStoredResults(parts, index) ?? byRequestBody(parts, index, featureLevel) ?? decision;
+  return byStoredResults(parts, index) ?? byRequestBody(parts, index, featureLevel) ?? { key, ...decision };
 }
 
 /** Fails a request whose body would lack a stored result. Only agents with the feature `values` would notice that. */

@@ -1,13 +1,10 @@
 import type { Step } from '../../model/records/jobs/job.js';
-import { pathText } from '../../model/records/workflows/conditions.js';
+import { PARAMETERS_ROOT, pathText } from '../../model/records/workflows/conditions.js';
 import type { ResultPath } from '../../model/records/workflows/conditions.js';
 import type { NotRun } from './read-result.js';
 import { excerpt, valueAt } from '../../model/records/workflows/result-values.js';
 import { graphOf } from '../../model/records/workflows/step-graph.js';
 import type { ParameterValue, RunInputs } from '../../model/records/workflows/parameter.js';
-
-/** The first word of a path in `when` or `forEach` that reads a parameter, as in `params.region`. */
-export const PARAMETERS_ROOT = 'params';
 
 /** Whether a path reads a parameter. In a workflow that has a step named `params`, it reads that step's result. */
 export function readsParameter(steps: readonly Step[], { step }: ResultPath): boolean {

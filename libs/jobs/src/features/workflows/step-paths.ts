@@ -1,11 +1,8 @@
 import type { Step } from '../../model/records/jobs/job.js';
-import { comparisonsOf, parseResultPath } from '../../model/records/workflows/conditions.js';
+import { comparisonsOf, ITEM_ROOT, parseResultPath } from '../../model/records/workflows/conditions.js';
 import type { ResultPath } from '../../model/records/workflows/conditions.js';
 import { hasItems } from '../../model/records/workflows/nesting.js';
 import { parseCondition } from './parse-condition.js';
-
-/** The first word of a path under `with` that reads the step's item. */
-export const ITEM_ROOT = 'item';
 
 /** A path that a step reads from a parameter or an earlier result, and the setting that has the path. */
 export interface StepPath extends ResultPath {

@@ -4,6 +4,8 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { takesSignalOnly } from '../../model/records/schedules/upstreams.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { takesKeyFromItem } from '../../services/parameters/limit-key-paths.js';
 
 /**
  * Checks the invariants of parent jobs (workflows and arrays) and their child jobs:
@@ -13,6 +15,7 @@ import { takesSignalOnly } from '../../model/records/schedules/upstreams.js';
  * - W3: An array never runs more than `maxRunning` children at once.
  * - W4: An unfinished `wait` step waits for its signal or a run, and has no signal yet. Any other job that
  *   waits for a signal is a suspended handler.
+ * - W5: An unfinished job with `limitKeyFrom` has its key, unless its items have keys of their own.
  */
 export function checkWorkflows({ jobs, parents }: JobsState): void {
   assert(parents.changed.size === 0, 'W2 each command advances the parents that it changed');
@@ -24,7 +27,9 @@ export function checkWorkflows({ jobs, parents }: JobsState): void {
       () => jobId,
     );
     if (hasChildren(job)) checkParent(job);
-    if (part === undefined || FINAL_JOB_STATES.has(state)) continue;
+    if (FINAL_JOB_STATES.has(state)) continue;
+    checkLimitKey(job);
+    if (part === undefined) continue;
     const { parts } = parents.of(part);
     const { live, states } = parts;
     const reason = takesSignalOnly(job.spec.task) ? 'signal' : 'scheduleRun';
@@ -38,6 +43,12 @@ export function checkWorkflows({ jobs, parents }: JobsState): void {
       () => jobId,
     );
   }
+}
+
+function checkLimitKey(job: JobEntry): void {
+  const { spec, jobId } = job;
+  if (spec.limitKeyFrom === undefined || (hasChildren(job) && takesKeyFromItem(spec))) return;
+  assert(spec.limitKey !== undefined, 'W5 a job has the key that it asks for', () => jobId);
 }
 
 function checkParent({ parts, state, spec, jobId }: ParentEntry): void {

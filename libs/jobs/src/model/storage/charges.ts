@@ -199,9 +199,9 @@ function heapCharge(objectBytes: number, bytesOfTexts: number): number {
 
 /** Returns the size of the parts of a spec that a user can make long, except for steps and the `onFailure` job. */
 function textBytes(spec: JobSpec): number {
-  const { resources, limitKey = '', uniqueKey = '', alias = '', constraints, retry, inputs } = spec;
+  const { resources, limitKey = '', limitKeyFrom = '', uniqueKey = '', alias = '', constraints, retry, inputs } = spec;
   let bytes = taskBytes(spec.task) + mapBytes(spec.labels) + mapBytes(spec.workerLabels);
-  bytes += spec.placementKey.length + limitKey.length + uniqueKey.length + alias.length;
+  bytes += spec.placementKey.length + limitKey.length + limitKeyFrom.length + uniqueKey.length + alias.length;
   if (resources !== undefined) bytes += mapBytes(resources);
   if (constraints !== undefined) bytes += valueBytes(constraints);
   if (retry !== undefined) bytes += valueBytes(retry.notRetriedErrors);

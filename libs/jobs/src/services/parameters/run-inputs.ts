@@ -4,14 +4,17 @@ import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { featureLabels } from '../placement/worker-features.js';
 import type { WorkerFeature } from '../placement/worker-features.js';
 import type { Parameter, ParameterValue, RunInputs } from '../../model/records/workflows/parameter.js';
+import { keyFromParameters, withFoundKey } from './limit-key-paths.js';
 
 /**
  * Returns the spec of one run with these inputs. The spec requires a worker that can pass the inputs on, and child jobs
- * inherit that requirement with the other worker labels.
+ * inherit that requirement with the other worker labels. A job that takes its limit key from a parameter gets that key.
+ * The coordinator has refused values that can't be keys.
  */
 export function withInputs(spec: JobSpec, inputs: RunInputs | undefined): JobSpec {
   if (inputs === undefined) return spec;
-  return { ...spec, inputs, workerLabels: { ...spec.workerLabels, ...featureLabels(featuresOf(inputs)) } };
+  const workerLabels = { ...spec.workerLabels, ...featureLabels(featuresOf(inputs)) };
+  return withFoundKey({ ...spec, inputs, workerLabels }, keyFromParameters(spec, inputs.params));
 }
 
 /** The date and the schedule need no feature, because the coordinator adds them to the task that it sends. */

@@ -347,6 +347,12 @@ const keep = added(since(16, keepPolicy), 'keep');
 /** A further unique key, which names the job until it is removed. */
 const alias = added(since(17, text), 'alias');
 
+/**
+ * The path to the job's `limitKey` in its parameters or its item. The cluster sets `limitKey` when it knows the value.
+ * See `limit-key-paths.ts`.
+ */
+const limitKeyFrom = added(since(19, text), 'limitKeyFrom');
+
 /** A task that consists of one or more steps. Steps may depend on each other, but not in a cycle. */
 export interface WorkflowTask {
   readonly kind: 'workflow';
@@ -371,6 +377,7 @@ const innerSpec = record({
   cleanUpTimeoutMs,
   keep,
   alias,
+  limitKeyFrom,
 });
 /** The job spec of a workflow step. It has no `onFailure`. */
 export type InnerSpec = ValueOf<typeof innerSpec>;
@@ -442,6 +449,7 @@ export const jobSpec = record({
   consumer: added(since(16, only(true)), 'consumer'),
   keep,
   alias,
+  limitKeyFrom,
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;

@@ -1,6 +1,12 @@
 import { COMPARISON_SIGNS, isOrdering, literalOf } from './comparison.js';
 import { isDecimal } from './decimals.js';
 
+/** The first word of a path that reads a parameter, as in `params.region`. */
+export const PARAMETERS_ROOT = 'params';
+
+/** The first word of a path that reads the item of a step, as in `item.name`. */
+export const ITEM_ROOT = 'item';
+
 /** A step and a path into the step's result, such as `extract.files`. */
 export interface ResultPath {
   readonly step: string;

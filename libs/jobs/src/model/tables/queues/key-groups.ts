@@ -47,6 +47,8 @@ class KeyGroup {
   }
 }
 
+export type KeyStatus = 'open' | 'full' | 'paused';
+
 const MAX_SCANNED_KEYS = 10_000;
 
 /**
@@ -79,6 +81,13 @@ export class KeyGroups implements KeyIndex {
   isParked(job: JobEntry): boolean {
     const { limitKey } = job.terms;
     return limitKey !== undefined && this.byKey.get(limitKey)?.parked.has(job) === true;
+  }
+
+  /** Says whether one more ready job with this key would be offered to the planner, and if not, why. */
+  statusOf(key: string): KeyStatus {
+    if (isKeyPaused(this.setup.settingsOfKey(key))) return 'paused';
+    const group = this.byKey.get(key);
+    return (group?.open.size ?? 0) < this.room(key, group?.active ?? 0) ? 'open' : 'full';
   }
 
   /** Describes how the limits for its `limitKey` block a job. Returns undefined if they don't block the job. */

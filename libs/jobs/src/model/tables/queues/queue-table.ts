@@ -4,6 +4,7 @@ import type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from '../../re
 import type { QueueRetention } from '../../records/queues/retention.js';
 import { compareText } from '../../../collections/compare.js';
 import type { JobEntry } from '../../storage/job-entry.js';
+import type { KeyStatus } from './key-groups.js';
 import { KeyRates } from './key-rates.js';
 import type { KeyBucket } from './key-rates.js';
 import type { ReadyIndex } from './ready-index.js';
@@ -78,6 +79,11 @@ export class QueueTable implements SharingView {
   /** Whether a ready job can't be assigned, because other jobs use up a limit for its `limitKey`. */
   isParked(job: JobEntry): boolean {
     return this.find(job.terms.queue)?.keys?.isParked(job) ?? false;
+  }
+
+  /** See `KeyGroups.statusOf`. The answer is not reliable while the queue is re-indexed. */
+  keyStatus(queue: string, key: string): KeyStatus {
+    return this.find(queue)?.keys?.statusOf(key) ?? 'open';
   }
 
   ensure(queue: string): QueueEntry {

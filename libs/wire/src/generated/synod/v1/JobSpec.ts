@@ -58,6 +58,7 @@ export interface JobSpec {
   'consumer'?: (boolean) | undefined;
   'keep'?: (_synod_v1_KeepPolicy | null) | undefined;
   'alias'?: (string) | undefined;
+  'limitKeyFrom'?: (string) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -105,6 +106,7 @@ export interface JobSpec__Output {
   'consumer': (boolean);
   'keep': (_synod_v1_KeepPolicy__Output | null);
   'alias': (string);
+  'limitKeyFrom': (string);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";
