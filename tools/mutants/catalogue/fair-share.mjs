@@ -17,6 +17,10 @@ const REINDEX = {
   dies: [tests('libs/jobs', 'sweeps.spec')],
   quiet: [testsNamed('libs/jobs', 'apply at once', 'sweeps.spec')],
 };
+const KEYED_ITEMS = {
+  dies: [tests('libs/jobs', 'limit-key-from.spec')],
+  quiet: [testsNamed('libs/jobs', 'with all of its digits', 'limit-key-from.spec')],
+};
 
 export const FAIR_SHARE_MUTANTS = [
   mutant({
@@ -135,5 +139,31 @@ export const FAIR_SHARE_MUTANTS = [
     quietBecause: 'all jobs fit into one slice',
     edits: [edit('libs/jobs/src/checkpoints/restore-state.ts', 'entry.unindexed = leftToSweep;', '')],
     ...REINDEX,
+  }),
+  mutant({
+    id: 'p22-item-runs-without-its-key',
+    title: 'an item that lacks its key runs without one',
+    quietBecause: 'every item has a key',
+    edits: [
+      edit(
+        'libs/jobs/src/features/workflows/create-children.ts',
+        'failJob(state, entry, job, key.problem);',
+        'beginJob(state, entry, job);',
+      ),
+    ],
+    ...KEYED_ITEMS,
+  }),
+  mutant({
+    id: 'p22-paused-items-take-places',
+    title: 'the items of a paused key take the places of their step',
+    quietBecause: 'no key is paused',
+    edits: [
+      edit(
+        'libs/jobs/src/features/workflows/keyed-item-order.ts',
+        'if (!isPaused(limitKey)) yield item;',
+        'yield item;',
+      ),
+    ],
+    ...KEYED_ITEMS,
   }),
 ];

@@ -109,6 +109,7 @@ export function jobText(
   const patches = Object.entries(job.journal?.patches ?? {}).map(([name, isPatched]) => `${name}=${isPatched}`);
   if (patches.length > 0) lines.push(['patched', patches.join(', ')]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
+  if (spec.limitKeyFrom) lines.push(['key from', spec.limitKeyFrom]);
   if (spec.alias) lines.push(['alias', spec.alias]);
   if (spec.uniqueForMs) lines.push(['unique for', `${formatDuration(spec.uniqueForMs)} after the job's end`]);
   if (spec.keep) lines.push(['keep', keepText(spec.keep)]);

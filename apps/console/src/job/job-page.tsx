@@ -238,6 +238,7 @@ function Origin({ job }: { job: Job }) {
             .join(', '),
           'Placement key': spec?.placementKey,
           'Limit key': spec?.limitKey,
+          'Limit key from': spec?.limitKeyFrom,
           'Unique key': spec?.uniqueKey,
           Alias: spec?.alias,
           'Unique for': Number(spec?.uniqueForMs) > 0 && `${exactly(Number(spec?.uniqueForMs))} after its end`,

@@ -20,7 +20,16 @@ import {
   waitReasons,
 } from '@synod/contracts';
 import { CronError, dateAt, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
-import { expiryMs, keyFromItem, keyFromParameters, matchesFilter, notBeforeMs, takesKeyFromItem, withoutTraceContext, type ScheduleSpec } from '@synod/jobs';
+import {
+  expiryMs,
+  keyFromItem,
+  keyFromParameters,
+  matchesFilter,
+  notBeforeMs,
+  takesKeyFromItem,
+  withoutTraceContext,
+  type ScheduleSpec,
+} from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
 
 export type { Selection } from '@synod/contracts';

@@ -57,7 +57,14 @@ import { isPlacementOpen, readPlacement } from './placement.js';
 import { checkPoll, readPollPolicy } from './poll-policy.js';
 import { inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from '../validation/reader.js';
 import { readRetryPolicy } from './retry-policy.js';
-import { labels, LIMIT_KEY_RULE, PATH_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE, UNIQUE_KEY_RULE } from '../validation/rules.js';
+import {
+  labels,
+  LIMIT_KEY_RULE,
+  PATH_RULE,
+  PLACEMENT_KEY_RULE,
+  QUEUE_RULE,
+  UNIQUE_KEY_RULE,
+} from '../validation/rules.js';
 import { readNestedTask, refuseNestedFields } from '../workflows/nested-workflows.js';
 import { parameterToWire, specParametersToWire } from '../workflows/run-inputs.js';
 import { checkWait, readWaitTask } from '../workflows/signals.js';

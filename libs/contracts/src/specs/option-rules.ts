@@ -53,7 +53,16 @@ function refuseConsumer(condition: Condition, problem: string): OptionRule {
   return { option: 'consumer', when: [condition], problem };
 }
 
-const ATTEMPT_OPTIONS = ['retry', 'poll', 'array', 'broadcast', 'resources', 'constraints', 'limitKey', 'limitKeyFrom'] as const;
+const ATTEMPT_OPTIONS = [
+  'retry',
+  'poll',
+  'array',
+  'broadcast',
+  'resources',
+  'constraints',
+  'limitKey',
+  'limitKeyFrom',
+] as const;
 const EXPIRY_OPTIONS = ['expiresAtMs', 'scheduleToStartTimeoutMs'] as const;
 
 /** The rules for every job, and the further rules for each role that a job can have. */

@@ -59,12 +59,20 @@ describe('limitKeyFrom', () => {
     ['a field of an integer', { exec, limitKeyFrom: 'params.id.x' }, 'spec'],
     ['the item of a step without items', withStep({ exec, limitKeyFrom: 'item' }), STEP],
     ['the item of an array', { exec, array: { size: 2 }, limitKeyFrom: 'item' }, 'spec'],
-    ['a listed item without the field', withStep({ exec, limitKeyFrom: 'item.id' }, { items: ['{"id":1}', '{}'] }), STEP],
+    [
+      'a listed item without the field',
+      withStep({ exec, limitKeyFrom: 'item.id' }, { items: ['{"id":1}', '{}'] }),
+      STEP,
+    ],
     ['a whole workflow', { ...withStep({ exec }), limitKeyFrom: 'params.account' }, 'spec'],
     ['a wait', withStep({ wait: {}, limitKeyFrom: 'params.account' }), STEP],
     ['an empty value', { ...withStep(keyed), paramValues: { account: '' } }, STEP],
     ['a list as the value', { ...keyed, paramValues: { account: '[1]' } }, 'spec'],
-    ['an empty value for an on-failure job', { exec, onFailure: keyed, paramValues: { account: '' } }, 'spec.on_failure'],
+    [
+      'an empty value for an on-failure job',
+      { exec, onFailure: keyed, paramValues: { account: '' } },
+      'spec.on_failure',
+    ],
     [
       'a parameter of the outer workflow',
       nested({ exec, limitKeyFrom: 'params.id' }, { value: 'a' }),
@@ -119,7 +127,12 @@ describe('a limitKey that looks like a path', () => {
     const schedule = readSchedule({ exec });
     const job = { ...read({ exec }), limitKey: 'params.account' };
     checkScheduleValues({ ...schedule, job }, { account: '' });
-    const { spec } = assignmentToWire({ jobId: 'j1', attempt: 1, fencingToken: { generation: 0, counter: 1 }, spec: job });
+    const { spec } = assignmentToWire({
+      jobId: 'j1',
+      attempt: 1,
+      fencingToken: { generation: 0, counter: 1 },
+      spec: job,
+    });
     expect(jobSpecFromWire(wireSpec(spec ?? {})).limitKey).toBe('params.account');
   });
 });

@@ -7,7 +7,10 @@ import { checkTotalSize, knownNames, readGivenValues, readValues, valueProblem }
 import type { GivenValues } from './parameter-values.js';
 
 /** Checks the values that a trigger or a backfill gives for a schedule's parameters. Throws `invalidRequest`. */
-export function checkScheduleValues({ job, params = [] }: Pick<ScheduleSpec, 'job' | 'params'>, given: GivenValues = {}): void {
+export function checkScheduleValues(
+  { job, params = [] }: Pick<ScheduleSpec, 'job' | 'params'>,
+  given: GivenValues = {},
+): void {
   const violations = new Violations();
   checkKeyValues(job, readValues(params, given, 'params', violations), 'params', violations);
   violations.throwIfAny();

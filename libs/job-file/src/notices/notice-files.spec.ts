@@ -95,6 +95,10 @@ it.each([
   ['{timeout: 2h, jobs: {a: {wait: {timeout: 3d}}}}', 'wait.timeout 3d'],
   ['{timeout: 2h, jobs: {a: {exec: a, poll: {timeout: 12h}}, b: {exec: b}}}', 'poll.timeout 12h'],
   ['{queues: {q: {maxRunning: 2}}, jobs: [{exec: a, queue: q, limitKey: k}]}', 'limits nothing'],
+  [
+    '{queues: {q: {maxRunning: 2}}, jobs: [{jobs: {a: {exec: a, queue: q, forEach: [x], limitKeyFrom: item}}}]}',
+    'limitKeyFrom, which limits nothing',
+  ],
   ['queues: {q: {maxRunning: 2, maxRunningPerKey: 5}}', 'no key reaches'],
 ])('%s gets one notice: %s', async (text, notice) => {
   expect(await noticesOf(text)).toEqual([expect.stringContaining(notice)]);

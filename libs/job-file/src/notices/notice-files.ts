@@ -117,12 +117,19 @@ function originOfStep({ workflow, params = [] }: JobSpec, origin: Origin): Origi
   return { ...origin, ...originWith(params), outerVariables: ofParents };
 }
 
-function limitKeyFindings({ limitKey }: JobSpec, queue: string, queues: Queues): Finding[] {
+function limitKeyFindings({ limitKey, limitKeyFrom }: JobSpec, queue: string, queues: Queues): Finding[] {
   const settings = queues.get(queue);
-  if (!limitKey || settings === undefined || settings.maxRunningPerKey || settings.ratePerKey || settings.fair)
+  const field = limitKeyFrom ? 'limitKeyFrom' : 'limitKey';
+  if (
+    !(limitKey || limitKeyFrom) ||
+    settings === undefined ||
+    settings.maxRunningPerKey ||
+    settings.ratePerKey ||
+    settings.fair
+  )
     return [];
-  const text = `has a limitKey, which limits nothing: give the queue ${queue} maxRunningPerKey, ratePerKey or fair`;
-  return [{ key: ['limitKey'], text }];
+  const text = `has a ${field}, which limits nothing: give the queue ${queue} maxRunningPerKey, ratePerKey or fair`;
+  return [{ key: [field], text }];
 }
 
 function queueFindings({ maxRunning = 0, maxRunningPerKey = 0 }: QueueSettings): Finding[] {

@@ -158,6 +158,7 @@ const OPTIONS = {
   retry: RETRY,
   poll: POLL,
   limitKey: 'customer',
+  limitKeyFrom: 'params.account',
   uniqueKey: 'index',
   onDuplicate: 'replace',
   maxDelayMs: 3_600_000,

@@ -1,3 +1,5 @@
+import { stepName } from '../drawing/field-hints.js';
+import { hasRoom } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
 import { KEYS, QUEUES } from '../world.js';
 import { rpcAction } from './action-type.js';
@@ -16,10 +18,23 @@ function someKey(situation: Situation) {
   return { queue: dice.pickIfAny(queuesThatTrackKeys(situation)) ?? dice.pick(QUEUES), limitKey: dice.pick(KEYS) };
 }
 
-/** The requests for the limits and pauses of single limit keys. */
+/** A step whose items are the keys that get limits and pauses. */
+function keyedItems(situation: Situation) {
+  const { dice, isCrowded } = situation;
+  const items = dice.list(1, isCrowded ? 30 : 4, () => dice.pick([...KEYS, 'key/3']));
+  const job = { exec: { command: 'true' }, limitKeyFrom: 'item', array: { maxRunning: dice.integer(0, 2) } };
+  return { spec: { queue: someKey(situation).queue, workflow: { steps: [{ name: stepName(0), items, job }] } } };
+}
+
+function weightOfKeyedItems(situation: Situation): number {
+  return hasRoom(situation) ? ifKeysAreTracked(3)(situation) : 0;
+}
+
+/** The requests for the limits and pauses of single limit keys, and for steps that they affect. */
 export const QUEUE_KEY_ACTIONS: ActionTypes = {
   setQueueKey: rpcAction('setQueueKey', ifKeysAreTracked(3), someKey),
   pauseQueueKey: rpcAction('pauseQueueKey', ifKeysAreTracked(2), someKey),
   resumeQueueKey: rpcAction('resumeQueueKey', ifKeysAreTracked(1), someKey),
   resetQueueKey: rpcAction('resetQueueKey', ifKeysAreTracked(1), someKey),
+  submitKeyedItems: rpcAction('submitJob', weightOfKeyedItems, keyedItems),
 };

@@ -119,6 +119,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'JobSpec.placement': { chance: (place) => (isOnFailure(place) ? 0.7 : 0.2) },
   'JobSpec.placementOptions': { chance: (place) => (isOnFailure(place) ? 0.6 : RARELY.chance) },
   'JobSpec.limitKey': { values: KEYS },
+  'JobSpec.limitKeyFrom': { values: (place) => (isInStep(place) && place.dice.chance(0.6) ? 'item' : 'params.p0') },
   'JobSpec.uniqueKey': { values: KEYS },
   'JobSpec.alias': { values: ALIASES },
   'JobSpec.cleanUpTimeoutMs': { chance: ({ dice }) => dice.habit('clean-ups', [0, 0.2, 0.6]) },

@@ -56,9 +56,11 @@ function drawStep(situation: Situation, level: number, index: number, isNested: 
   const paths = ['params.p0', ...(earlier ? [`${earlier}.rows`] : []), ...(loop ? ['item', 'item', 'item.rows'] : [])];
   const job = isNested ? withParameter(dice, drawWorkflow(situation, level + 1), paths) : drawTask(situation, !loop);
   const array = loop && dice.chance(0.5) && { maxRunning: dice.integer(1, 2), maxFailed: dice.integer(0, 1) };
+  const takesKey = !isNested && !job.wait && dice.chance(dice.habit('keys from paths', [0, 0.7]));
+  const key = takesKey && { limitKeyFrom: dice.pick(loop ? ['item', 'item', 'item.rows'] : ['params.p0']) };
   return {
     name: stepName(index),
-    job: { ...job, ...(array && { array }), ...(dice.chance(0.1) && { queue: dice.pick(QUEUES) }) },
+    job: { ...job, ...key, ...(array && { array }), ...(dice.chance(0.1) && { queue: dice.pick(QUEUES) }) },
     ...loop,
     ...(earlier && { needs: { [earlier]: dice.pick(['succeeded', 'succeeded', 'finished', 'failed']) } }),
     ...(dice.chance(0.1) && { when: earlier ? `${earlier}.rows > 0` : 'params.p0 == 1' }),

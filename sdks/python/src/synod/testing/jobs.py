@@ -37,6 +37,7 @@ from synod.tasks import tasks_in
 from synod.testing import steps
 from synod.testing.events import notify_listeners
 from synod.testing.expiry import misses_its_start
+from synod.testing.limit_keys import check_limit_keys, with_key_from_parameter
 from synod.testing.other_handlers import Holder, refuse_other_handlers
 from synod.testing.parameters import check_values
 from synod.testing.reserved_keys import ReservedKeys, exclusive_key, key_in_queue
@@ -329,7 +330,7 @@ class InMemoryJobs:
         is_pending = target.finished_at is None and not self._has_started(target)
         replaces = is_pending and spec.get("on_duplicate") in ("replace", "cancel")
         if replaces:
-            self._update(target.job_id, spec=self._reserved_keys.apply_replacement(spec))
+            self._update(target.job_id, spec=self._reserved_keys.apply_replacement(with_key_from_parameter(spec)))
         self._reserved_keys.reserve(spec, target.job_id)
 
     def _expire_if_late(self, job_id: str) -> bool:
@@ -342,6 +343,7 @@ class InMemoryJobs:
 
     def _add(self, spec: JobSpec) -> str:
         job_id = f"j{next(self._numbers)}"
+        spec = with_key_from_parameter(spec)
         self._jobs[job_id] = Job(job_id=job_id, spec=spec, state="ready", revision=1, submitted_at=_now())
         return job_id
 
@@ -364,6 +366,7 @@ def _checked_spec(job: JobSpec | HasSpec) -> JobSpec:
     check_fields("JobSpec", encoded)
     check_options(encoded)
     check_values(encoded.get("params", ()), encoded.get("paramValues", {}), "param_values")
+    check_limit_keys(encoded, encoded.get("params", ()), encoded.get("paramValues", {}))
     spec = _decoded_spec(encoded)
     steps.check_workflow(spec)
     return spec

@@ -21,6 +21,7 @@ from synod.client._sync.schedules import Schedules
 from synod.errors import ConflictError, NotFoundError
 from synod.models import JobSpec, ScheduleChange, ScheduleSpec
 from synod.testing.jobs import needs_cluster
+from synod.testing.limit_keys import check_limit_keys
 from synod.testing.parameters import check_date, check_values
 from synod.testing.steps import check_workflow
 from synod.testing.time_zones import check_time_zone, read_time_zone
@@ -93,6 +94,7 @@ class InMemorySchedules:
         if spec["job"].get("params") or spec["job"].get("paramValues"):
             raise invalid("spec.job.params", "does not belong here: declare parameters on the schedule")
         check_values([each for each in spec.get("params", ()) if "default" in each], {}, "spec.params")
+        check_limit_keys(spec["job"], spec.get("params", ()), {}, "spec.job.")
         if _is_timed(spec) and any("default" not in parameter for parameter in spec.get("params", ())):
             raise invalid("spec.params", "need defaults, because the schedule has a timing")
         earlier = self._schedules.get(schedule_id)
@@ -110,6 +112,7 @@ class InMemorySchedules:
         check_fields("TriggerScheduleRequest", {**arguments, "scheduleId": schedule_id})
         check_date(arguments.get("date") or None)
         check_values(spec.get("params", ()), values, "params")
+        check_limit_keys(spec["job"], spec.get("params", ()), values, "spec.job.")
         content = (values, arguments.get("date"))
         if key in self._triggered:
             first_content, answer = self._triggered[key]

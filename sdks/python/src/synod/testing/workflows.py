@@ -30,6 +30,7 @@ from synod.models import (
 from synod.testing import steps
 from synod.testing.filters import check_filter, matches
 from synod.testing.jobs import InMemoryJobs, RunningAttempt, needs_cluster, stored_spec
+from synod.testing.limit_keys import NoKeyError, with_key_from_item, with_key_from_parameter
 
 _MAX_RESULT_CHARACTERS = 2 * 2**20
 """How much a workflow keeps of the results that `for_each` reads. A cluster can store the others."""
@@ -242,10 +243,21 @@ class InMemoryWorkflows(InMemoryJobs):
         self._update(job.job_id, state="running")
         spec = cast(JobSpec, {name: value for name, value in job.spec.items() if name not in _OPTIONS_OF_WHOLE_ARRAY})
         self._ready[_root_of(job.job_id)] += [self._add_child(job, name, spec, "ready") for name in children.names]
-        for child_id in [f"{job.job_id}.{index}" for index, item in enumerate(items) if item is None]:
-            self._update(child_id, cancel_reason="its item has no result in the earlier step", skipped=True)
-            self._record_end(child_id, "cancelled")
+        for index, item in enumerate(items):
+            self._prepare_item(f"{job.job_id}.{index}", item)
         self._advance(job.job_id)
+
+    def _prepare_item(self, job_id: str, item: str | None) -> None:
+        """Gives the job of an item its key, or ends the job if it can't run."""
+        if item is None:
+            self._update(job_id, cancel_reason="its item has no result in the earlier step", skipped=True)
+            self._record_end(job_id, "cancelled")
+            return
+        try:
+            self._update(job_id, spec=with_key_from_item(self._jobs[job_id].spec, item))
+        except NoKeyError as error:
+            self._update(job_id, cancel_reason=str(error))
+            self._record_end(job_id, "failed")
 
     def _add_child(self, parent: Job, name: str, spec: JobSpec, state: JobState) -> str:
         job_id = f"{parent.job_id}.{name}"
@@ -494,4 +506,4 @@ def _spec_of_step(workflow: JobSpec, step: Step) -> JobSpec:
     job = steps.job_of(step)
     inherited = {name: workflow.get(name) for name in ("queue", "priority", "params", "param_values")}
     labels = {**workflow.get("labels", {}), **job.get("labels", {})}
-    return stored_spec(cast(JobSpec, {**inherited, **job, "labels": labels}))
+    return with_key_from_parameter(stored_spec(cast(JobSpec, {**inherited, **job, "labels": labels})))
