@@ -27,7 +27,7 @@ function keyedItems(situation: Situation) {
 }
 
 function weightOfKeyedItems(situation: Situation): number {
-  return hasRoom(situation) ? ifKeysAreTracked(3)(situation) : 0;
+  return hasRoom(situation) && queuesThatTrackKeys(situation).length > 0 ? 3 : 0;
 }
 
 /** The requests for the limits and pauses of single limit keys, and for steps that they affect. */
