@@ -1,5 +1,5 @@
 import { featureLabels, MIN_SERVING_LEVEL } from '@synod/jobs';
-import type { JobSpec, ProposedAssignment } from '@synod/jobs';
+import type { JobSpec, JobsView, ProposedAssignment } from '@synod/jobs';
 import fc from 'fast-check';
 import { Scene } from '../explain/scene.spec-support.js';
 import { Planner } from '../planner.js';
@@ -110,6 +110,17 @@ describe('a Celery worker', () => {
     const planner = scene.planner();
     const plans = Array.from({ length: 6 }, () => planner.plan(scene.machine, everyone, 1));
     expect(scene.queuesOf(plans.flat())).toBe('abcabc');
+  });
+
+  it("gives a queue's turn to its next task if the first has to wait for an earlier handler", () => {
+    const scene = new CeleryScene();
+    const [blocked, next] = scene.submit(2, task('a'));
+    scene.submit(5, task('b'));
+    const view = Object.create(scene.machine, {
+      hasStoppedHandlers: { value: true },
+      handlersInTheWay: { value: (jobId: string) => (jobId === blocked ? { awaited: {}, own: [] } : undefined) },
+    }) as JobsView;
+    expect(new Planner().plan(view, everyone, 10)).toMatchObject([{ jobId: next }]);
   });
 
   it('keeps taking turns beside a worker that consumes only one of its queues', () => {
