@@ -195,9 +195,11 @@ export function createKeyedItems(state: JobsState, entry: EntryContext, parent: 
   const taskSpec = forThisRun(state, parent, arrayTaskSpec(spec));
   const items = keyedItemsInOrder(state, parent);
   while (parts.live.size < maxLive && canCreateChildOrDefer(state, entry, parent)) {
-    // The items that are ready may wait for their keys for days, so they may not advance the step when room is free.
-    const isThrottled = parts.states.counts.ready > 0 && throttlesArrays(state, parent);
-    if (isThrottled || state.queues.find(spec.queue)?.unindexed !== undefined) return tryAgainLater(entry, parent);
+    const hasReadyItem = parts.states.counts.ready > 0;
+    // A ready item may wait for its key for days, so a timer checks whether the backlog has room again.
+    if (hasReadyItem && throttlesArrays(state, parent)) return tryAgainLater(entry, parent);
+    // While the queue is re-indexed, it doesn't know which keys have room.
+    if (state.queues.find(spec.queue)?.unindexed !== undefined) return tryAgainLater(entry, parent);
     const next = items.next();
     if (next.done) return next.value ? tryAgainLater(entry, parent) : undefined;
     const { index, key } = next.value;

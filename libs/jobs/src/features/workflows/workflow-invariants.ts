@@ -46,7 +46,7 @@ export function checkWorkflows({ jobs, parents }: JobsState): void {
 }
 
 function checkLimitKey(job: JobEntry): void {
-  const { spec, jobId } = job;
+  const { specWithoutPackedPayload: spec, jobId } = job;
   if (spec.limitKeyFrom === undefined || (hasChildren(job) && takesKeyFromItem(spec))) return;
   assert(spec.limitKey !== undefined, 'W5 a job has the key that it asks for', () => jobId);
 }
