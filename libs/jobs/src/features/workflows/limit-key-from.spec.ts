@@ -66,6 +66,19 @@ describe('a key from a parameter', () => {
     expect(followUps.map(({ spec }) => spec.limitKey)).toEqual(['acme']);
   });
 
+  it('follows the other value that the copy of a run gets', () => {
+    const { spec } = driver.job(submitFor('acme', FROM_ACCOUNT));
+    expect(withInputs(spec, { params: [{ ...ACCOUNT, value: 'other' }] }).limitKey).toBe('other');
+  });
+
+  it("leaves a stored schedule's limitKey as it is, although it names a parameter", () => {
+    const job = aSpec(aWorkflow(aStep('a', {}, { job: aSpec({ limitKey: 'params.account' }) })));
+    const spec = aScheduleSpec({ timing: ON_REQUEST_TIMING, job, params: [{ ...ACCOUNT, default: 'own' }] });
+    driver.command({ type: 'setSchedule', scheduleId: 's', spec, paused: false });
+    driver.command({ type: 'triggerSchedule', scheduleId: 's' });
+    expect(readyKeys()).toEqual({ a: 'params.account' });
+  });
+
   it('is that of the nearest workflow, and fails the inner step if it is no key', () => {
     const inner = [aStep('load', {}, { job: aSpec(FROM_ACCOUNT) })];
     const nesting = { items: ['a', '', 'b'], params: [ACCOUNT], paramPaths: { account: 'item' } };
