@@ -18,6 +18,11 @@ it('the builder takes combined conditions, and checks the path that they begin w
   expect(flow.job().workflow?.steps[1]?.when).toBe('a.rows > 0 and not a.dry == true');
 });
 
+it("the builder sends a step's limitKeyFrom", () => {
+  const flow = workflow().step('a', { ...job, limitKeyFrom: 'item.id' }, { forEach: [{ id: 1 }] });
+  expect(specToWire(flow.job()).workflow?.steps?.[0]?.job?.limitKeyFrom).toBe('item.id');
+});
+
 it('items keep their digits', () => {
   const flow = workflow().step('a', job, { forEach: [1234567890123456789n, '007', { id: 1 }] });
   expect(flow.job().workflow?.steps[0]?.items).toEqual(['1234567890123456789', '007', '{"id":1}']);
