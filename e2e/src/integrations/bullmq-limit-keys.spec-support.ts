@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { useSynod, type LimitKeyFunction } from '@synod/client/bullmq';
+import { SynodClient, SynodWorker, withLimitKey } from '@synod/client';
+import { useSynod, type LimitKeyFunction, type UseSynodOptions } from '@synod/client/bullmq';
 import { LIMIT_KEY_MAX_CHARACTERS } from '@synod/wire';
 import { DelayedError, FlowProducer, Queue, WaitingError, Worker } from 'bullmq';
 import type { Job, Processor, WorkerOptions } from 'bullmq';
@@ -9,7 +10,8 @@ import { untilPasses, type LocalCluster } from '../index.js';
 export interface Suite {
   readonly cluster: () => LocalCluster;
   /** Calls `useSynod` with the given `limitKey`, and returns a queue that no other test uses. */
-  readonly newQueue: (limitKey?: LimitKeyFunction, role?: 'submitter' | 'operator') => Queue;
+  readonly newQueue: (limitKey?: LimitKeyFunction, role?: 'submitter' | 'operator', options?: UseSynodOptions) => Queue;
+  readonly token: (role: 'submitter' | 'worker') => string;
   readonly open: <Closable extends { close(): Promise<void> }>(closable: Closable) => Closable;
 }
 
@@ -18,7 +20,7 @@ const connection = {};
 const byOrg: LimitKeyFunction = ({ data }) => (data as { org?: string }).org;
 const never = () => new Promise(() => undefined);
 
-/** Declares the tests of the option `limitKey`. */
+/** Declares the tests of the options `limitKey` and `inheritLimitKey`, and of `withLimitKey`. */
 export function testLimitKeys(suite: Suite): void {
   let queue: Queue;
 
@@ -104,6 +106,7 @@ export function testLimitKeys(suite: Suite): void {
       ['zero', 0, '0'],
       ['a bigint', 2n ** 64n, '18446744073709551616'],
       ['the longest string', 'é'.repeat(LIMIT_KEY_MAX_CHARACTERS), 'é'.repeat(LIMIT_KEY_MAX_CHARACTERS)],
+      ['an empty string', '', undefined],
       ['undefined', undefined, undefined],
       ['null', null, undefined],
     ])('the function can return %s', async (_kind, value, key) => {
@@ -111,7 +114,6 @@ export function testLimitKeys(suite: Suite): void {
     });
 
     test.each<[string, () => unknown, string]>([
-      ['returns an empty string', () => '', 'empty string'],
       ['returns too long a string', () => 'x'.repeat(LIMIT_KEY_MAX_CHARACTERS + 1), 'Shorten the key'],
       ['returns a line break', () => 'a\n', 'control character'],
       ['returns half of a character', () => '😀'.slice(0, 1), 'surrogate pair'],
@@ -222,6 +224,136 @@ export function testLimitKeys(suite: Suite): void {
       await job.retry('failed', { resetAttemptsMade: true });
       await untilCounts({ completed: 1 });
       expect(keys).toEqual(['a', 'a', 'a', 'a', 'a']);
+    });
+  });
+
+  describe('with keys that follow the work', () => {
+    /** The queue of the jobs whose keys are checked. */
+    let sent: Queue;
+
+    function use(options: UseSynodOptions): void {
+      queue = suite.newQueue(byOrg, 'submitter', options);
+      sent = suite.open(new Queue(`${queue.name}-sent`, { connection }));
+    }
+
+    const start = (processor: Processor) =>
+      suite.open(new Worker(queue.name, processor, { connection, concurrency: 4 }));
+
+    /** Waits until the jobs in `sent` are the expected ones, whose keys are given by name. */
+    const untilSent = (expected: Record<string, string | undefined>) =>
+      untilPasses('the jobs', async () => {
+        const keys: Record<string, string | undefined> = {};
+        for await (const { spec } of client().list({ queue: sent.name, childJobs: true })) {
+          if (spec.handler) keys[spec.labels?.['name'] ?? ''] = spec.limitKey;
+        }
+        expect(keys).toStrictEqual(expected);
+      });
+
+    test('a block gives its key to each job for which the function returns none, and not to a scheduler', async () => {
+      use({});
+      const node = (name: string, org?: string) => ({ name, queueName: sent.name, data: { org } });
+      await withLimitKey('acme', async () => {
+        await sent.add('single', {});
+        await sent.add('throttled', {}, { deduplication: { id: 'a', ttl: HOUR_MS } });
+        await sent.addBulk([node('bulk'), node('own', 'globex'), node('keyless', '')]);
+        await flows().add({ ...node('root'), children: [node('child'), node('keyless child', '')] });
+        await sent.upsertJobScheduler('run', { every: HOUR_MS });
+      });
+      await sent.add('later', {});
+      // The root becomes a job when its children have completed.
+      suite.open(new Worker(sent.name, async () => undefined, { connection }));
+      await untilSent({
+        single: 'acme',
+        throttled: 'acme',
+        bulk: 'acme',
+        own: 'globex',
+        keyless: undefined,
+        root: 'acme',
+        child: 'acme',
+        'keyless child': undefined,
+        run: undefined,
+        later: undefined,
+      });
+      await sent.removeJobScheduler('run');
+    });
+
+    test("with inheritLimitKey, what a processor adds gets its job's key, even if it isn't awaited", async () => {
+      use({ inheritLimitKey: true });
+      await queue.addBulk(bulkOf(['a', 'b', undefined]));
+      let started = 0;
+      start(async ({ data: { org = 'nobody' } }: Job<{ org?: string }>) => {
+        // The three jobs run at the same time.
+        started += 1;
+        await untilPasses('all starts', async () => expect(started).toBe(3));
+        await sent.add(`of ${org}`, {});
+        if (org !== 'a') return;
+        await sent.addBulk([
+          { name: 'own', data: { org: 'c' } },
+          { name: 'keyless', data: { org: '' } },
+        ]);
+        await withLimitKey(null, () => sent.add('opted out', {}));
+        await client().submit({ queue: sent.name, handler: { handler: 'native' }, labels: { name: 'native' } });
+        void sent.add('not awaited', {});
+        void flows().add({ name: 'flow', queueName: sent.name });
+      });
+      await untilSent({
+        'of a': 'a',
+        'of b': 'b',
+        'of nobody': undefined,
+        own: 'c',
+        keyless: undefined,
+        'opted out': undefined,
+        native: 'a',
+        'not awaited': 'a',
+        flow: 'a',
+      });
+    });
+
+    test.each([undefined, true])(
+      'with inheritLimitKey %s, no key leaks from the block around a worker, or into work after a job',
+      async (inheritLimitKey) => {
+        use({ inheritLimitKey });
+        await queue.addBulk(bulkOf(['a', undefined]));
+        withLimitKey('request', () => {
+          const worker = start(async ({ data: { org } }: Job<{ org?: string }>) => {
+            await sent.add(`of ${org}`, {});
+            if (org) void untilCounts({ completed: 2 }).then(() => sent.add('leftover', {}));
+          });
+          worker.on('completed', () => void sent.add('listener', {}));
+        });
+        await untilSent({
+          'of a': inheritLimitKey ? 'a' : undefined,
+          'of undefined': undefined,
+          leftover: undefined,
+          listener: undefined,
+        });
+      },
+    );
+
+    test("a native worker's option decides for its handlers, unless their client has its own", async () => {
+      use({});
+      const { addresses } = suite.cluster();
+      const refusing = new SynodClient({ addresses, token: suite.token('submitter'), inheritLimitKey: false });
+      const job = (name: string) => ({ queue: sent.name, handler: { handler: 'native' }, labels: { name } });
+      const handler = async () => {
+        await client().submit(job('submitted'));
+        await refusing.submit(job('refused'));
+        await sent.add('added', {});
+      };
+      const worker = new SynodWorker({
+        addresses,
+        token: suite.token('worker'),
+        handlers: { [queue.name]: handler },
+        inheritLimitKey: true,
+      });
+      try {
+        await withLimitKey('request', () => worker.start());
+        await client().run({ queue: queue.name, handler: { handler: queue.name }, limitKey: 'acme' });
+        await untilSent({ submitted: 'acme', refused: undefined, added: 'acme' });
+      } finally {
+        await worker.stop();
+        refusing.close();
+      }
     });
   });
 }

@@ -1004,9 +1004,10 @@ describe('BullMQ on a cluster that requires tokens', () => {
   });
 
   testLimitKeys({
+    token: (role) => tokens[role],
     cluster: () => cluster,
-    newQueue(limitKey, role = 'submitter') {
-      useSynod({ addresses: cluster.addresses, token: tokens[role], workerToken: tokens.worker, limitKey });
+    newQueue(limitKey, role = 'submitter', options = {}) {
+      useSynod({ addresses: cluster.addresses, token: tokens[role], workerToken: tokens.worker, limitKey, ...options });
       return open(new Queue(queue.name, { connection }));
     },
     open,

@@ -9,6 +9,7 @@
     - submit: { <<: *job, priority: 0, labels: { y: '2', x: '1', traceparent: other } }
       with: *key
       expect: { jobId: $job, replayed: true }
+    - { submit: { <<: *job, limitKey: acme }, with: *key, expect: { jobId: $job, replayed: true } }
     - submit: { <<: *job, script: [{ note: b }] }
       with: *key
       refused: &reused { code: failedPrecondition, reason: IDEMPOTENCY_KEY_REUSED }

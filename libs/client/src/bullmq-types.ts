@@ -10,5 +10,8 @@ export interface LimitKeyJob {
   readonly data: any;
 }
 
-/** Returns a job's limit key. A number becomes text, and `undefined` or `null` means no key. */
+/**
+ * Returns a job's limit key. A number becomes text, and `''` means no key. With `undefined` or `null`, the job gets the
+ * key of `withLimitKey` or inherits one, as it would without the function.
+ */
 export type LimitKeyFunction = (job: LimitKeyJob) => string | number | bigint | null | undefined;

@@ -9,6 +9,7 @@ import { installHooks } from './bullmq/hooks.js';
 import { markRedirected } from './bullmq/redis/copies.js';
 import type { LimitKeyFunction, SynodClientOptions } from './index.js';
 
+export { withLimitKey } from './index.js';
 export type { LimitKeyFunction, LimitKeyJob } from './index.js';
 
 /** How a BullMQ program reaches the cluster. `token` needs the role `submitter`, or `operator` to configure queues. */
@@ -28,6 +29,11 @@ export interface UseSynodOptions extends SynodClientOptions {
    * call that adds the job rejects with the code `SYNOD_LIMIT_KEY`.
    */
   readonly limitKey?: LimitKeyFunction | undefined;
+  /**
+   * If true, a job that a processor adds gets the running job's limit key, unless something gives another. A processor
+   * that waits for such a job must add it inside `withLimitKey(null, …)`, or it may wait for ever. Defaults to false.
+   */
+  readonly inheritLimitKey?: boolean | undefined;
   /**
    * States that queues with the same name and `prefix` are meant to be one queue, whatever their `connection` says.
    * Without it, a queue that only a Redis database, server or `keyPrefix` would keep apart from another one is refused.
@@ -60,8 +66,10 @@ export function useSynod(given: UseSynodOptions = {}): void {
   if (options.limitKey !== undefined && typeof options.limitKey !== 'function') {
     throw new TypeError('The option limitKey of useSynod() must be a function, such as ({ data }) => data.orgId');
   }
-  if (options.sharedQueues !== undefined && typeof options.sharedQueues !== 'boolean') {
-    throw new TypeError('The option sharedQueues of useSynod() must be true or false');
+  for (const name of ['sharedQueues', 'inheritLimitKey'] as const) {
+    if (options[name] !== undefined && typeof options[name] !== 'boolean') {
+      throw new TypeError(`The option ${name} of useSynod() must be true or false`);
+    }
   }
   const connection = new Connection(options);
   installHooks(library);

@@ -67,6 +67,7 @@ import {
   type Recipient,
   type SendOptions,
 } from './jobs/messages.js';
+import { defaultLimitKey, withoutInheritance } from './limit-keys/default-key.js';
 import { checkedMiddleware } from './middleware/chain.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
 import { keyOf } from './submit/own-keys.js';
@@ -146,6 +147,11 @@ export interface SynodClientOptions {
    * creates from a stored spec, as for a schedule or `resubmit`.
    */
   readonly submitMiddleware?: readonly SubmitMiddleware[] | undefined;
+  /**
+   * If true, a job that a handler submits through this client gets the running job's limit key, unless something gives
+   * another. `run` never inherits. Defaults to the option of the handler's worker, and otherwise to false.
+   */
+  readonly inheritLimitKey?: boolean | undefined;
 }
 
 /** @internal Lets tests replace the clock and the connections. */
@@ -284,6 +290,7 @@ export class SynodClient {
   private readonly submittedBy: string;
   private readonly checkAnswer: typeof refuseOwnDuplicate;
   private readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
+  private readonly inheritLimitKey: boolean | undefined;
 
   constructor(options?: SynodClientOptions);
   /** @internal */
@@ -296,6 +303,7 @@ export class SynodClient {
     this.checkAnswer = isAdapter ? (_specs, submitted) => submitted : refuseOwnDuplicate;
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
     this.submitMiddleware = checkedMiddleware('submitMiddleware', options.submitMiddleware);
+    this.inheritLimitKey = options.inheritLimitKey;
     const addresses = channels?.addresses ?? addressesOr(options.addresses);
     this.credentials = credentialsOf(addresses, options, identity);
     this.calls = new Calls(
@@ -328,22 +336,24 @@ export class SynodClient {
    * messages, but each call succeeds or fails on its own.
    */
   submit(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
-    if (this.submitMiddleware === undefined) return this.checkAnswer([spec], this.sendJob(spec, options));
+    const limitKey = defaultLimitKey(this.inheritLimitKey);
+    if (this.submitMiddleware === undefined) return this.checkAnswer([spec], this.sendJob(spec, limitKey, options));
     return submitWithMiddleware(this.submitMiddleware, {
       specs: [spec],
       idempotencyKey: options?.idempotencyKey,
-      send: (jobs) => this.checkAnswer(jobs, this.sendJob(jobs[0] as JobSpec, options)),
+      send: (jobs) => this.checkAnswer(jobs, this.sendJob(jobs[0] as JobSpec, limitKey, options)),
       jobIdsOf: ({ jobId }) => [jobId],
     });
   }
 
-  /** @internal Submits a job that has passed the middleware. */
+  /** @internal Submits a job that has passed the middleware. `limitKey` is for a job without a key of its own. */
   protected async sendJob(
     spec: JobSpec,
+    limitKey: string | undefined,
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<SubmitResult> {
     const key = keyOf(idempotencyKey, idempotencyKeyLifetimeMs);
-    const request = { spec: specToWire(spec), submitter: this.submittedBy, file, ...key };
+    const request = { spec: specToWire(spec, limitKey), submitter: this.submittedBy, file, ...key };
     if (spec.workflow !== undefined) {
       // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
       // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.
@@ -375,11 +385,12 @@ export class SynodClient {
 
   private submitJobs(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
     if (Array.isArray(specs) && specs.length === 0) return Promise.resolve([]);
-    if (this.submitMiddleware === undefined) return this.checkAnswer(specs, this.sendJobs(specs, options));
+    const limitKey = defaultLimitKey(this.inheritLimitKey);
+    if (this.submitMiddleware === undefined) return this.checkAnswer(specs, this.sendJobs(specs, limitKey, options));
     return submitWithMiddleware(this.submitMiddleware, {
       specs,
       idempotencyKey: options?.idempotencyKey,
-      send: (jobs) => this.checkAnswer(jobs, this.sendJobs(jobs, options)),
+      send: (jobs) => this.checkAnswer(jobs, this.sendJobs(jobs, limitKey, options)),
       jobIdsOf,
     });
   }
@@ -387,10 +398,15 @@ export class SynodClient {
   /** @internal Submits jobs that have passed the middleware. */
   protected async sendJobs(
     specs: readonly JobSpec[],
+    limitKey: string | undefined,
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<readonly SubmitResult[]> {
     const source = { submitter: this.submittedBy, file };
-    const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
+    const request = {
+      specs: specsToWire(specs, limitKey),
+      ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs),
+      ...source,
+    };
     const patient = withSubmitTimeout(specs, options);
     return sendSpecs(this.calls, request.specs, options, () =>
       submitInTurn(this.calls, request, patient, ({ jobs }, once, sent) => callUnary(jobs, 'submitJobs', sent, once)),
@@ -446,7 +462,7 @@ export class SynodClient {
   /** Creates a {@link Submitter}, which batches submissions on one stream to reach thousands of jobs per second. */
   submitter(options?: SubmitterOptions): Submitter {
     const submitter = options?.submitter ?? this.submittedBy;
-    return new Submitter(this.calls, { ...options, submitter }, this.submitMiddleware);
+    return new Submitter(this.calls, { ...options, submitter }, this.submitMiddleware, this.inheritLimitKey);
   }
 
   /**
@@ -586,13 +602,14 @@ export class SynodClient {
    */
   async send(to: string | JobSpec, topic: string, data?: unknown, options: SendOptions = {}): Promise<SendResult> {
     const message = outgoingMessage(topic, data, options);
+    const limitKey = defaultLimitKey(this.inheritLimitKey);
     if (typeof to === 'string' || this.submitMiddleware === undefined) {
-      return this.sendMessage(recipientOf(to), message, options);
+      return this.sendMessage(recipientOf(to, limitKey), message, options);
     }
     return submitWithMiddleware(this.submitMiddleware, {
       specs: [to],
       idempotencyKey: options.idempotencyKey,
-      send: ([job]) => this.sendMessage(recipientOf(job as JobSpec), message, options),
+      send: ([job]) => this.sendMessage(recipientOf(job as JobSpec, limitKey), message, options),
       jobIdsOf: ({ jobId }) => [jobId],
     });
   }
@@ -614,7 +631,7 @@ export class SynodClient {
 
   /** Reports what would happen to each job and step if `specs` were submitted now. Nothing is submitted. */
   async plan(specs: readonly JobSpec[], options: CallOptions = {}): Promise<readonly PlannedJob[]> {
-    const request = { specs: specsToWire(specs) };
+    const request = { specs: specsToWire(specs, defaultLimitKey(this.inheritLimitKey)) };
     const response = await sendSpecs(this.calls, request.specs, { ...options, dryRun: true }, () =>
       this.calls.withFailover(({ jobs }, once) => callUnary(jobs, 'planJobs', request, once), options),
     );
@@ -639,7 +656,7 @@ export class SynodClient {
     { timeoutMs, ...options }: SubmitOptions & WaitOptions = {},
   ): Promise<Result> {
     const streamed = { [STREAMED_END]: {} };
-    const { jobId } = await this.submit(spec, { ...streamed, ...options });
+    const { jobId } = await withoutInheritance(() => this.submit(spec, { ...streamed, ...options }));
     const { signal } = options;
     const limits = { ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) };
     return resultOf<Result>(await this.wait(jobId, { ...streamed, ...limits }));

@@ -302,5 +302,12 @@ export type {
 } from './worker/durable/race-methods.js';
 /** @internal */
 export type { AdapterContext } from './worker/handlers/adapter-context.js';
+export { withLimitKey } from './limit-keys/default-key.js';
+/** @internal */
+export { defaultLimitKey } from './limit-keys/default-key.js';
+/** @internal */
+export { limitKeyText } from './limit-keys/key-text.js';
+/** @internal */
+export { runInAdaptedJob, runOutsideAttempts } from './worker/core/attempt-scope.js';
 export type { LimitKeyFunction, LimitKeyJob } from './bullmq-types.js';
 export type { AsJson } from './values/as-json.js';

@@ -57,6 +57,8 @@ export interface TestClientOptions {
    * depends on anything that its journal doesn't hold. The interrupted attempts count as snoozed.
    */
   readonly interruptSteps?: boolean | undefined;
+  /** Whether the jobs that a handler sends get its job's limit key, as in a `SynodWorker`. */
+  readonly inheritLimitKey?: boolean | undefined;
   /** The safeguards to turn off, as in a `SynodWorker`. */
   readonly disableSafeguards?: readonly SafeguardName[] | 'all' | undefined;
 }
@@ -86,6 +88,7 @@ export class TestClient extends SynodClient {
     this.jobs = new TestJobs(withMiddleware(handlersByName(handlers), middleware), {
       submitMiddleware: checkedMiddleware('submitMiddleware', submitMiddleware),
       interruptSteps,
+      inheritLimitKey: options.inheritLimitKey,
       safeguards: testClientSafeguards(testTime, disableSafeguards),
     });
     new TestSchedules(this.jobs).replace(this.schedules);
@@ -105,16 +108,21 @@ export class TestClient extends SynodClient {
   }
 
   /** @internal */
-  protected override async sendJob(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
-    return this.store([specToWire(spec)], options)[0] as SubmitResult;
+  protected override async sendJob(
+    spec: JobSpec,
+    limitKey: string | undefined,
+    options?: SubmitOptions,
+  ): Promise<SubmitResult> {
+    return this.store([specToWire(spec, limitKey)], options)[0] as SubmitResult;
   }
 
   /** @internal */
   protected override async sendJobs(
     specs: readonly JobSpec[],
+    limitKey: string | undefined,
     options?: SubmitOptions,
   ): Promise<readonly SubmitResult[]> {
-    return this.store(specsToWire(specs), options, true);
+    return this.store(specsToWire(specs, limitKey), options, true);
   }
 
   /** @internal */
@@ -131,7 +139,7 @@ export class TestClient extends SynodClient {
         : readRequest(SubmitJob, { spec: specs[0], ...key }, clusterRules.submitJobFromWire),
     );
     // JSON drops the properties that are undefined, which must not make two submissions differ.
-    const content: unknown = JSON.parse(JSON.stringify(command.specs.map(clusterRules.withoutTraceContext)));
+    const content: unknown = JSON.parse(JSON.stringify(command.specs.map(clusterRules.withoutSenderContext)));
     return this.jobs.submit(specs, options.idempotencyKey ?? '', content);
   }
 

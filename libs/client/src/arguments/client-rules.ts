@@ -18,6 +18,7 @@ const CLIENT_OPTIONS = {
   submitter: 'string',
   onUnavailable: 'function',
   submitMiddleware: 'any',
+  inheritLimitKey: 'boolean',
 } as const;
 
 export const CLIENT_OPTION_NAMES = Object.keys(CLIENT_OPTIONS);
@@ -60,6 +61,7 @@ export const checkTestClientOptions = options({
   handlers: 'any',
   middleware: 'any',
   submitMiddleware: 'any',
+  inheritLimitKey: 'boolean',
   interruptSteps: 'boolean',
   disableSafeguards: 'any',
 });

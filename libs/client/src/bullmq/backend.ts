@@ -95,11 +95,17 @@ export class SynodBackend extends EventEmitter {
       db: skipsDatabase ? undefined : databaseToCheck(this.#location, prefix),
       activeJobs: connection.activeJobs,
       limitKey: connection.options.limitKey,
+      inheritLimitKey: connection.options.inheritLimitKey,
     };
     const report = (error: unknown) => void (this.closing ?? this.emit('error', error));
     if (role?.withBlockingConnection) this.intake = new Intake(this.#scope, connection.options, options, report);
     if (role?.blocking) this.feed = new EventFeed(this.#scope, options.lastEventId, report);
     Object.defineProperties(this, { intake: { enumerable: false }, feed: { enumerable: false }, ...MISSING_CLIENT });
+  }
+
+  /** The option of `useSynod`. */
+  get inheritLimitKey(): boolean | undefined {
+    return this.#connection.options.inheritLimitKey;
   }
 
   /** Returns the part of BullMQ's interface that refers to a queue. */

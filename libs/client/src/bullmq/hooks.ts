@@ -3,6 +3,7 @@
 // do (ADR 0100). They change nothing for an object with another backend, except that one on Redis causes a warning.
 import type { EventEmitter } from 'node:events';
 import type * as Bullmq from 'bullmq';
+import { defaultLimitKey, runOutsideAttempts, withLimitKey } from '../index.js';
 import { SynodBackend } from './backend.js';
 import { refuse, warn } from './errors.js';
 import { withIds } from './flows/ids.js';
@@ -16,6 +17,8 @@ export function installHooks(library: typeof Bullmq): void {
   hookWorker(Worker.prototype as Bullmq.Worker);
   hookEvents(QueueEvents.prototype as Bullmq.QueueEvents, Queue.prototype as Bullmq.Queue);
   hookFlows(FlowProducer.prototype as Bullmq.FlowProducer);
+  hookAdds(Queue.prototype as Bullmq.Queue);
+  hookAdds(FlowProducer.prototype as Bullmq.FlowProducer);
   hookRedis(library);
 }
 
@@ -51,9 +54,14 @@ function hookWorker(prototype: Bullmq.Worker): void {
   });
   const callProcessJob = prototype['callProcessJob'];
   prototype['callProcessJob'] = function (job, token, signal) {
-    const result = callProcessJob.call(this, job, token, signal);
-    backendOf(this)?.intake?.followProcessor(job.id ?? '', token, result);
-    return result;
+    const processor = () => callProcessJob.call(this, job, token, signal);
+    const intake = backendOf(this)?.intake;
+    return intake ? intake.runProcessor(job.id ?? '', token, processor) : processor();
+  };
+  // A worker that is created or resumed inside `withLimitKey` or a job must not pass that key on to all of its jobs.
+  const run = Reflect.get(prototype, 'run');
+  prototype.run = function () {
+    return backendOf(this) ? runOutsideAttempts(() => run.call(this)) : run.call(this);
   };
   const emit = Reflect.get<EventEmitter, 'emit'>(prototype, 'emit');
   prototype.emit = function (event, ...args) {
@@ -65,14 +73,29 @@ function hookWorker(prototype: Bullmq.Worker): void {
 function hookEvents(events: Bullmq.QueueEvents, queue: Bullmq.Queue): void {
   const run = Reflect.get(events, 'run');
   events.run = function () {
-    backendOf(this)?.feed?.follow(this);
-    return run.call(this);
+    const feed = backendOf(this)?.feed;
+    if (!feed) return run.call(this);
+    return runOutsideAttempts(() => {
+      feed.follow(this);
+      return run.call(this);
+    });
   };
   const getQueueEvents = Reflect.get(queue, 'getQueueEvents');
   queue.getQueueEvents = async function () {
     if (backendOf(this)) refuse('getQueueEvents', 'keep track of your QueueEvents in the program');
     return getQueueEvents.call(this);
   };
+}
+
+/** Reads the limit key at the call. The backend gets the jobs later, when a processor that didn't await it has ended. */
+function hookAdds(prototype: Bullmq.Queue | Bullmq.FlowProducer): void {
+  for (const name of ['add', 'addBulk'] as const) {
+    const method = Reflect.get(prototype, name) as (...args: unknown[]) => never;
+    prototype[name] = function (this: typeof prototype, ...args: unknown[]) {
+      const limitKey = defaultLimitKey(backendOf(this)?.inheritLimitKey);
+      return limitKey === undefined ? method.apply(this, args) : withLimitKey(limitKey, () => method.apply(this, args));
+    };
+  }
 }
 
 function hookFlows(prototype: Bullmq.FlowProducer): void {

@@ -13,6 +13,8 @@ export interface Scope {
   readonly activeJobs: ActiveJobs;
   /** The program's function that gives each new job its limit key. */
   readonly limitKey?: LimitKeyFunction | undefined;
+  /** Whether the jobs that a processor adds get its job's limit key. */
+  readonly inheritLimitKey?: boolean | undefined;
 }
 
 /** Returns the queue's settings and counts, or undefined if it has neither. */

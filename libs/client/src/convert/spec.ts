@@ -3,34 +3,38 @@ import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobS
 import type { Job, StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
 import { HAS_DEFAULT_DUPLICATE_POLICY } from '../submit/job-options.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
+import { isUnset } from '../values/plain.js';
 import { inputText } from '../values/write-json.js';
 import { checked, fieldsOf, invalid, required, within } from './checks.js';
 import { givenParameters, givenValues } from './parameters.js';
 
 /**
- * Validates a job spec and converts it to its wire form.
+ * Validates a job spec and converts it to its wire form. The job, its steps and its `onFailure` job get
+ * `defaultLimitKey`, unless they name a key or say with `''` that they have none.
  * @throws SynodClientError `invalidArgument`
  */
-export function specToWire(spec: JobSpec): WireJobSpecInput {
-  return writeJobSpec(givenSpec(spec));
+export function specToWire(spec: JobSpec, defaultLimitKey?: string): WireJobSpecInput {
+  return writeJobSpec(givenSpec(spec, defaultLimitKey));
 }
 
 /**
  * Converts several specs. An error names the invalid spec, as in `specs[3].mode`. Too many specs for one submission are
  * rejected here, before anything is sent.
  */
-export function specsToWire(specs: readonly JobSpec[]): WireJobSpecInput[] {
+export function specsToWire(specs: readonly JobSpec[], defaultLimitKey?: string): WireJobSpecInput[] {
   if (required(specs, 'specs').length > SUBMIT_MAX_JOBS)
     throw invalid('specs', `has ${specs.length} jobs; at most ${SUBMIT_MAX_JOBS} are allowed: submit them in parts`);
-  return specs.map((spec, index) => within(`specs[${index}]`, () => specToWire(spec)));
+  return specs.map((spec, index) => within(`specs[${index}]`, () => specToWire(spec, defaultLimitKey)));
 }
 
 /**
  * Validates a job spec and converts it to the shape of the proto message.
  * @throws SynodClientError `invalidArgument`
  */
-export function givenSpec(spec: JobSpec): GivenJobSpec {
-  const given: Writable<GivenJobSpec> = checked('JobSpec', expandShorthands(fieldsOf('JobSpec', spec, 'spec')));
+export function givenSpec(spec: JobSpec, defaultLimitKey?: string): GivenJobSpec {
+  const expanded = expandShorthands(fieldsOf('JobSpec', spec, 'spec'), defaultLimitKey);
+  const given: Writable<GivenJobSpec> = checked('JobSpec', expanded);
+  if (defaultLimitKey !== undefined && lacksLimitKey(given)) given.limitKey = defaultLimitKey;
   if (HAS_DEFAULT_DUPLICATE_POLICY in spec && given.uniqueKey === undefined) {
     delete given.onDuplicate;
     delete given.maxDelayMs;
@@ -45,7 +49,12 @@ export function givenSpec(spec: JobSpec): GivenJobSpec {
   return given;
 }
 
-function givenWorkflow(task: WorkflowTaskSpec): GivenJobSpec['workflow'] {
+/** A workflow and a `wait` step run on no worker, so they can't have a limit key. */
+function lacksLimitKey({ limitKey, limitKeyFrom, workflow, wait }: GivenJobSpec): boolean {
+  return isUnset(limitKey) && !limitKeyFrom && workflow === undefined && wait === undefined;
+}
+
+function givenWorkflow(task: WorkflowTaskSpec, defaultLimitKey: string | undefined): GivenJobSpec['workflow'] {
   const workflow = fieldsOf('WorkflowTask', task, 'workflow');
   const { steps } = workflow;
   if (!Array.isArray(steps)) throw invalid('workflow.steps', 'must be a list');
@@ -53,7 +62,7 @@ function givenWorkflow(task: WorkflowTaskSpec): GivenJobSpec['workflow'] {
     const field = `workflow.steps[${index}]`;
     const step = fieldsOf('Step', listed, field);
     if (step.items?.length === 0) throw invalid(`${field}.items`, 'is empty: leave the step out');
-    return { ...step, job: within(`${field}.job`, () => givenSpec(step.job)) };
+    return { ...step, job: within(`${field}.job`, () => givenSpec(step.job, defaultLimitKey)) };
   });
   return { ...workflow, steps: given };
 }
@@ -62,7 +71,7 @@ function givenWorkflow(task: WorkflowTaskSpec): GivenJobSpec['workflow'] {
  * Expands this library's shorthands, such as a `json` payload or the policy that `placementKey` implies. Most specs use
  * no shorthand, and are returned without copying.
  */
-function expandShorthands(spec: JobSpec): GivenJobSpec {
+function expandShorthands(spec: JobSpec, defaultLimitKey: string | undefined): GivenJobSpec {
   const { handler, onFailure, placement, placementKey, array, workflow, params, paramValues } = spec;
   const isKeyed = placementKey !== undefined && placement === undefined;
   if (
@@ -73,12 +82,13 @@ function expandShorthands(spec: JobSpec): GivenJobSpec {
     return spec as GivenJobSpec;
   const given: Writable<GivenJobSpec> = { ...(spec as GivenJobSpec) };
   if (typeof array === 'number') given.array = { size: array };
-  if (workflow !== undefined) given.workflow = givenWorkflow(workflow);
+  if (workflow !== undefined)
+    given.workflow = givenWorkflow(workflow, spec.limitKey === '' ? undefined : defaultLimitKey);
   if (params !== undefined) given.params = givenParameters(params);
   if (paramValues !== undefined) given.paramValues = givenValues(paramValues, 'paramValues');
   if (isKeyed) given.placement = 'consistentHash';
   if (handler !== undefined) given.handler = withPayload(handler);
-  if (onFailure !== undefined) given.onFailure = within('onFailure', () => givenSpec(onFailure));
+  if (onFailure !== undefined) given.onFailure = within('onFailure', () => givenSpec(onFailure, defaultLimitKey));
   return given;
 }
 

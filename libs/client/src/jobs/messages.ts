@@ -54,10 +54,10 @@ export function outgoingMessage(topic: string, data: unknown, options: SendOptio
  * @internal
  * @throws SynodClientError `invalidArgument`
  */
-export function recipientOf(to: string | JobSpec): Recipient {
+export function recipientOf(to: string | JobSpec, defaultLimitKey: string | undefined): Recipient {
   if (typeof to === 'string' && to !== '') return { jobId: to };
   if (typeof to === 'string' || !isObject(to) || !to.handler || !to.uniqueKey) {
     throw invalid('to', 'must be the id of a job, or a handler job with a uniqueKey');
   }
-  return { spec: specToWire(to) };
+  return { spec: specToWire(to, defaultLimitKey) };
 }

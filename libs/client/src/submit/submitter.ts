@@ -16,6 +16,7 @@ import { specsToWire } from '../convert/spec.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { isOverQueueCap, isRetryable, toClientError } from '../connection/faults.js';
 import { unknownOutcomeError, Write } from '../connection/write.js';
+import { defaultLimitKey } from '../limit-keys/default-key.js';
 import { submitWithMiddleware, type SubmitMiddleware } from '../middleware/submissions.js';
 import { generateKey } from './own-keys.js';
 import { detachLargePayloads } from '../stored-values/large-payloads.js';
@@ -178,6 +179,7 @@ export class Submitter {
     private readonly calls: Calls,
     options: SubmitterOptions = {},
     private readonly middleware?: readonly SubmitMiddleware[],
+    private readonly inheritLimitKey?: boolean,
   ) {
     this.maxBatchJobs = Math.min(SUBMIT_MAX_JOBS, options.maxBatchJobs ?? 500);
     this.maxInFlightBatches = options.maxInFlightBatches ?? 16;
@@ -194,14 +196,16 @@ export class Submitter {
   /** Submits up to 10,000 jobs atomically. Resolves with the job ids, in the order of `specs`. */
   submitMany(specs: readonly JobSpec[]): Promise<readonly string[]> {
     if (this.closing) return Promise.reject(clientError('closed', 'this submitter was closed: make a new one'));
-    if (this.middleware !== undefined) return this.enqueueAfter(this.middleware, specs);
-    return refuseOwnDuplicate(specs, this.enqueue(specs));
+    const limitKey = defaultLimitKey(this.inheritLimitKey);
+    if (this.middleware !== undefined) return this.enqueueAfter(this.middleware, specs, limitKey);
+    return refuseOwnDuplicate(specs, this.enqueue(specs, limitKey));
   }
 
   /** Counts the jobs while a middleware holds them, so that `room` and `close` don't overlook them. */
   private async enqueueAfter(
     middleware: readonly SubmitMiddleware[],
     specs: readonly JobSpec[],
+    limitKey: string | undefined,
   ): Promise<readonly string[]> {
     let held = required(specs, 'specs').length;
     this.jobsInMiddleware += held;
@@ -211,7 +215,7 @@ export class Submitter {
     };
     const send = (jobs: readonly JobSpec[]): Promise<readonly string[]> => {
       release();
-      return refuseOwnDuplicate(jobs, this.enqueue(jobs));
+      return refuseOwnDuplicate(jobs, this.enqueue(jobs, limitKey));
     };
     try {
       return await submitWithMiddleware(middleware, { specs, send, jobIdsOf: (jobIds) => jobIds });
@@ -225,12 +229,12 @@ export class Submitter {
     return this.pendingJobs + this.jobsInMiddleware;
   }
 
-  private enqueue(specs: readonly JobSpec[]): Promise<readonly string[]> {
+  private enqueue(specs: readonly JobSpec[], limitKey: string | undefined): Promise<readonly string[]> {
     return new Promise((resolve, reject) => {
       if (this.pendingJobs + specs.length > this.maxPendingJobs && this.pendingJobs > 0)
         throw clientError('submitterFull', `${this.pendingJobs} jobs are pending: await room() before submitting more`);
       if (specs.length === 0) return resolve([]);
-      const wire = specsToWire(specs);
+      const wire = specsToWire(specs, limitKey);
       const large = detachLargePayloads(wire);
       // `outage` measures how long the cluster has not answered, and fails the pending jobs after a deadline. If no
       // jobs were pending, no answer was expected, so restart that measurement. Otherwise the idle time would count

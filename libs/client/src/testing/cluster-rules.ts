@@ -27,7 +27,7 @@ import {
   matchesFilter,
   notBeforeMs,
   takesKeyFromItem,
-  withoutTraceContext,
+  withoutSenderContext,
   type ScheduleSpec,
 } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
@@ -60,7 +60,7 @@ export const clusterRules = {
   takesKeyFromItem,
   triggerScheduleFromWire,
   waitReasons,
-  withoutTraceContext,
+  withoutSenderContext,
 };
 
 /** Validates a schedule together with its timing. */

@@ -79,6 +79,7 @@ const methods = () => services.JobService.service;
 export interface TestJobsOptions {
   readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
   readonly interruptSteps: boolean;
+  readonly inheritLimitKey: boolean | undefined;
   readonly safeguards: readonly Safeguard[];
 }
 
@@ -142,6 +143,7 @@ export class TestJobs {
       stoppedHandlers: this.successors.stoppedHandlers,
       onDoubt: () => undefined,
       values: this.values.transfers,
+      inheritLimitKey: options.inheritLimitKey,
       journal: {
         submitMiddleware: options.submitMiddleware,
         timers: testTime,

@@ -60,6 +60,11 @@ export interface SynodWorkerOptions {
   readonly middleware?: readonly DurableMiddleware[] | undefined;
   /** Functions that run around each `context.call` and `context.callAll`, as they do around a client's submissions. */
   readonly submitMiddleware?: readonly SubmitMiddleware[] | undefined;
+  /**
+   * Whether the jobs that a handler sends get its job's limit key, unless something gives another. By default, only
+   * durable calls do. With true, submissions do too, except for `run`. A client's own option takes precedence.
+   */
+  readonly inheritLimitKey?: boolean | undefined;
   /** Is awaited before the worker connects. If it throws, the worker stops, and `start` rejects with that error. */
   readonly onStart?: (() => unknown) | undefined;
   /** Is awaited after the last attempt, before `stop` and `stopped` settle. It isn't called if `onStart` has thrown. */
@@ -123,6 +128,7 @@ export class SynodWorker {
       submitMiddleware: checkedMiddleware('submitMiddleware', options.submitMiddleware),
       logOutput: logOutputOf(options.log),
       isAdapter: options.isAdapter,
+      inheritLimitKey: options.inheritLimitKey,
     };
     const maxBlockedMs = options.maxBlockedMs ?? DEFAULT_MAX_BLOCKED_MS;
     checkOptions(sessionOptions, maxBlockedMs);

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 from synod import _assembly
 from synod._current_context import current_async_context, current_context
 from synod._default_client import default_client, set_default_client
+from synod._limit_keys import limit_key
 from synod._retries import Retry, RetryRefused, SoftTimeout
 from synod._warnings import SynodWarning
 from synod.context import (
@@ -157,6 +158,7 @@ __all__ = [
     "default_client",
     "group",
     "handler",
+    "limit_key",
     "middleware",
     "models",
     "on_attempt",

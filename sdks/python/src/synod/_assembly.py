@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any
 
-from synod import _delay
+from synod import _delay, _limit_keys
 from synod.context import Context
 
 if TYPE_CHECKING:
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 def assemble() -> None:
     # `delay_on_commit` also works without "synod.django" in INSTALLED_APPS, so that app can't register the function.
     _delay.submit_after_commit = _submit_after_django_commit
+    _limit_keys.extend_django_on_commit = _extend_django_on_commit
     Context._create_local_journal = _create_local_journal
 
 
@@ -26,6 +27,12 @@ def _submit_after_django_commit(job: HandlerJob[Any] | Workflow, idempotency_key
     from synod.django import submit_on_commit
 
     submit_on_commit(job, idempotency_key=idempotency_key)
+
+
+def _extend_django_on_commit() -> None:
+    from synod.django._limit_keys import extend_on_commit
+
+    extend_on_commit()
 
 
 def _create_local_journal(context: Context) -> Journal:

@@ -135,6 +135,8 @@ class Context:
     webhook: WebhookDelivery | None = None
     gpus: Sequence[int] = ()
     """The zero-based indexes of the worker's GPUs that are reserved for this attempt."""
+    limit_key: str | None = None
+    """The job's limit key, such as its customer."""
 
     payload_text: str = field(default="", repr=False)
     """The payload exactly as it was sent, for example to check a signature or to read all digits of a number."""
@@ -163,6 +165,12 @@ class Context:
         self._definition: HandlerDefinition[Any, Any] | None = None
         self._handler_thread_id: int | None = None
         self._has_handler_ended = False
+        self._has_attempt_ended = False
+        """Set after the handler and the middleware around it have ended."""
+        self._is_direct_call = False
+        """Whether this is the stand-in for a task that is called like a function, outside any job."""
+        self._inherit_limit_key: bool | None = None
+        """The option of the worker or the test client."""
         self._has_value_store = True
         """The worker clears this if its cluster has no value store."""
         self._secret_mask: SecretMask | None = None

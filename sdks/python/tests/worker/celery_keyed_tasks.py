@@ -1,5 +1,6 @@
 """A Celery application whose tasks have their argument `org` as their limit key."""
 
+import asyncio
 import os
 from pathlib import Path
 from typing import Any
@@ -7,9 +8,15 @@ from typing import Any
 from celery import Celery, Task, signals
 from celery.exceptions import Reject
 
+import synod
+
 
 def org_of(name: str, args: Any, kwargs: dict[str, Any]) -> Any:
     return kwargs["org"]
+
+
+def optional_org_of(name: str, args: Any, kwargs: dict[str, Any]) -> Any:
+    return kwargs.get("org")
 
 
 class WrappingTask(Task):
@@ -30,6 +37,8 @@ app.conf.update(
     result_chord_retry_interval=0.1,
     task_default_queue=os.environ.get("QUEUE"),
 )
+if "NO_INHERITANCE" in os.environ:
+    app.conf.broker_transport_options["inherit_limit_key"] = False
 
 
 @app.task(name="work", shared=False)
@@ -64,6 +73,25 @@ def replace(self: Any, signature: Any, org: str) -> None:
 @app.task(name="send", autoretry_for=(OSError,), shared=False)
 def send(org: str) -> None:
     work.delay()
+
+
+@app.task(name="fan_out", shared=False)
+def fan_out(org: str, signatures: list[Any]) -> None:
+    work.apply_async(task_id="applied")
+    app.send_task("work", task_id="by name")
+    asyncio.run(asyncio.to_thread(work.apply_async, task_id="from a thread"))
+    work.apply_async(task_id="opted out", limit_key="")
+    with synod.limit_key("block"):
+        work.apply_async(task_id="in a block")
+    for signature in signatures:
+        app.signature(signature).delay()
+
+
+@app.task(name="relay", shared=False)
+def relay(task_id: str, org: str | None = None, leaves_block_open: bool = False) -> None:
+    work.apply_async(task_id=task_id)
+    if leaves_block_open:
+        synod.limit_key("left open").__enter__()
 
 
 @app.task(name="notify", shared=False)

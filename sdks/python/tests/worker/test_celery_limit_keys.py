@@ -1,4 +1,4 @@
-"""The transport option `limit_key`, in senders and in workers on a real cluster."""
+"""The limit keys of Celery's tasks, in senders and in workers on a real cluster."""
 
 import enum
 import shutil
@@ -23,7 +23,7 @@ from synod.models import Job
 from synod.testing.cluster import LocalCluster
 
 from . import celery_keyed_tasks
-from .celery_keyed_tasks import org_of
+from .celery_keyed_tasks import optional_org_of, org_of
 from .harness import Harness, exit_status, until
 
 VERSION_0_7 = "d3a5709135f5eb3df7ed876cb468921adbbdfe4d"
@@ -145,7 +145,6 @@ def test_numbers_uuids_and_string_enums_become_text(project: Project) -> None:
 @pytest.mark.parametrize(
     ("outcome", "cause"),
     [
-        ("", "return None"),
         ("x" * 257, "shorten it to 256"),
         ("😀" * 129, "258 characters"),
         ("a\nb", "control characters"),
@@ -196,7 +195,7 @@ def test_a_sender_without_the_option_decodes_nothing(project: Project) -> None:
 
 def test_a_worker_gives_the_tasks_that_it_sends_their_own_keys(project: Project) -> None:
     app, task = project.app, project.task
-    (task("work", "first", org="a") | task("work", "second", org="b") | task("work", "third", org=None)).delay()
+    (task("work", "first", org="a") | task("work", "second", org="b") | task("work", "third", org="")).delay()
     chord([task("work", "header", org="c")], task("work", "body", org="d"), app=app).delay()
     task("fail", "failing", org="e").on_error(task("unknown", "errback", org="f")).delay()
     task("replace", "replaced", task("work", "replaced", org="h"), org="g").delay()
@@ -216,11 +215,89 @@ def test_a_worker_gives_the_tasks_that_it_sends_their_own_keys(project: Project)
     }
 
 
+def test_a_tasks_option_wins_over_the_function_and_the_function_over_a_block(project: Project) -> None:
+    task = project.task
+    project.key_function.side_effect = optional_org_of
+    with synod.limit_key("block"):
+        task("work", "option", org="a").apply_async(limit_key=7)
+        task("work", "empty option", org="a").set(limit_key="").delay()
+        group(task("work", "function", org="a"), task("work", "empty", org=""), task("work", "none")).delay()
+        with pytest.raises(ValueError, match=r"The option limit_key failed .* not a bool"):
+            task("work", "invalid").apply_async(limit_key=True)
+    task("work", "later").delay()
+    assert project.keys() == {
+        "option": ["7"],
+        "empty option": [None],
+        "function": ["a"],
+        "empty": [None],
+        "none": ["block"],
+        "later": [None],
+    }
+
+
+@pytest.mark.parametrize("function", ["celery_keyed_tasks.optional_org_of", ""], ids=["function", "no function"])
+def test_all_that_a_task_sends_inherits_its_key(project: Project, function: str) -> None:
+    app, task = project.app, project.task
+    signatures = [
+        task("work", "first") | task("work", "second"),
+        group(task("work", "member 1"), task("work", "member 2")),
+        chord([task("work", "header")], task("work", "body"), app=app),
+        task("work", "linked").set(link=task("work", "callback")),
+        task("fail", "failing", None).on_error(task("unknown", "errback")),
+        task("retry", "retried", None, None),
+        task("replace", "replaced", task("work", "replaced"), None),
+        app.signature("celery.starmap", kwargs={"task": app.signature("work"), "it": [[1]]}),
+    ]
+    task("fan_out", "parent", org="acme", signatures=signatures).delay()
+    project.spawn_worker(LIMIT_KEY=function)
+    project.await_end(20)
+
+    keys = project.keys()
+    assert (keys.pop("opted out"), keys.pop("in a block")) == ([None], ["block"])
+    # Polling must not use up the customer's rate.
+    assert set(keys.pop("celery.chord_unlock")) == {None}
+    assert {"from a thread", "second", "body", "callback", "errback", "celery.starmap"} <= keys.keys()
+    assert {task_id: set(found) for task_id, found in keys.items()} == {task_id: {"acme"} for task_id in keys}
+
+
+def test_a_block_reaches_the_later_tasks_of_its_chains_and_chords(project: Project) -> None:
+    app, task = project.app, project.task
+    del app.conf.broker_transport_options["limit_key"]
+    with synod.limit_key("acme"):
+        (task("work", "first") | task("work", "second")).delay()
+        chord([task("work", "header")], task("work", "body"), app=app).delay()
+    project.spawn_worker(LIMIT_KEY="")
+    project.await_end(5)
+    keys = project.keys()
+    assert [keys[name] for name in ("first", "second", "header", "body")] == [["acme"]] * 4
+
+
+def test_no_key_stays_behind_for_the_next_task_of_a_process(project: Project) -> None:
+    project.task("relay", "first", "of first", org="acme", leaves_block_open=True).delay()
+    project.task("relay", "second", "of second", org=None).delay()
+    project.spawn_worker(LIMIT_KEY="")
+    project.await_end(4)
+    assert project.keys() == {"first": ["acme"], "second": [None], "of first": ["acme"], "of second": [None]}
+
+
+def test_a_transport_option_turns_inheritance_off(project: Project) -> None:
+    project.task("relay", "parent", "child", org="acme").delay()
+    project.spawn_worker(LIMIT_KEY="", NO_INHERITANCE="1")
+    project.await_end(2)
+    assert project.keys() == {"parent": ["acme"], "child": [None]}
+
+
+def test_an_option_for_inheritance_that_is_no_bool_is_refused(project: Project) -> None:
+    project.app.conf.broker_transport_options["inherit_limit_key"] = "false"
+    with pytest.raises(ImproperlyConfigured, match="inherit_limit_key is True or False"):
+        project.task("work", "refused", org="a").delay()
+
+
 def test_what_follows_a_task_gets_its_key_if_the_function_fails(
     project: Project, capfd: pytest.CaptureFixture[str]
 ) -> None:
     app, task = project.app, project.task
-    (task("work", "first", org="a") | task("work", "second") | task("work", "third", org="")).delay()
+    (task("work", "first", org="a") | task("work", "second") | task("work", "third", org=True)).delay()
     (task("work", "before group", org="b") | group(task("work", "member 1"), task("work", "member 2"))).delay()
     task("work", "linked", org="c").apply_async(link=task("work", "callback"))
     task("fail", "failing", org="d").on_error(task("unknown", "errback")).delay()

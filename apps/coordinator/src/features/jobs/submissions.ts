@@ -1,7 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
-import { hasTraceContext, aliasedSpecsOf, hasUniqueKey, SpecsHasher, withoutTraceContext } from '@synod/jobs';
+import {
+  hasLimitKeys,
+  hasTraceContext,
+  aliasedSpecsOf,
+  hasUniqueKey,
+  ignoresLimitKeys,
+  SpecsHasher,
+  withoutSenderContext,
+  withoutTraceContext,
+} from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs, WriteTry } from '@synod/jobs';
 import { ConcurrencyLimiter, invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -14,7 +23,7 @@ import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 export interface SubmissionsModules extends Pick<RpcContext, 'propose'> {
-  readonly view: Pick<JobsView, 'knowsKey' | 'isStillStaged'>;
+  readonly view: Pick<JobsView, 'knowsKey' | 'isStillStaged' | 'featureLevel'>;
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly jobChanges: Pick<JobChanges, 'next'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -130,6 +139,8 @@ export class Submissions {
     const staged = { stagingId, jobCount: specs.length - sliceJobs, ...(await hashInSlices(specs, pacer)) };
     const isTraced = specs.some(hasTraceContext);
     const untraced = isTraced && { untracedHash: await hashInSlices(specs, pacer, withoutTraceContext) };
+    const ignoresKeys = ignoresLimitKeys(view.featureLevel, idempotencyKey) && specs.some(hasLimitKeys);
+    const contextFree = ignoresKeys && { contextFreeHash: await hashInSlices(specs, pacer, withoutSenderContext) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;
     // Write the batches of jobs to the log one at a time. Concurrent writes would be merged into one large log entry.
@@ -141,7 +152,8 @@ export class Submissions {
       untilMs = laterEndMs;
       if (clock.monotonicMs() >= untilMs || (!hasKey && call.cancelled)) throw overloaded();
     }
-    return this.propose({ ...submission, specs: specs.slice(0, sliceJobs), staged, ...untraced }, call, untilMs, write);
+    const last = { ...submission, specs: specs.slice(0, sliceJobs), staged, ...untraced, ...contextFree };
+    return this.propose(last, call, untilMs, write);
   }
 
   /**

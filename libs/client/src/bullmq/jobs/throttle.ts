@@ -61,6 +61,7 @@ async function addMark({ client, queue }: Scope, uniqueKey: string): Promise<voi
     uniqueKey,
     onDuplicate: 'allow',
     delayMs: END_MARK_DELAY_MS,
+    limitKey: '',
     // With a keep policy, the queue's completed jobs don't push the mark out of the history.
     keep: {},
   });

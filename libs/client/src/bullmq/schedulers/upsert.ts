@@ -114,7 +114,7 @@ async function updatePendingRuns(scope: Scope, scheduleId: string): Promise<stri
  * key, the rest of its spec follows from its name and options.
  */
 function canStay(run: Job, envelope: Envelope, job: JobSpec, template: Envelope): boolean {
-  if (run.waitReason === 'overlap' || run.spec.limitKey !== job.limitKey) return false;
+  if (run.waitReason === 'overlap' || (run.spec.limitKey ?? '') !== (job.limitKey ?? '')) return false;
   const { repeat, ...opts } = envelope.opts;
   const { repeat: newRepeat, ...newOpts } = template.opts;
   const hasSameSpec = envelope.name === template.name && JSON.stringify(opts) === JSON.stringify(newOpts);

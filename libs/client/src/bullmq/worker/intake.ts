@@ -1,7 +1,7 @@
 // Synod pushes jobs to a worker, while BullMQ's worker fetches them. So a native handler offers its job to BullMQ, and
 // waits for the outcome. The native worker's capacity follows what BullMQ is ready to take, so no offer waits for long.
 import type { JobJson, Worker, WorkerOptions } from 'bullmq';
-import type { SynodWorker } from '../../index.js';
+import { runInAdaptedJob, type SynodWorker } from '../../index.js';
 import type { ConnectionOptions } from '../connection.js';
 import { ignoring, warn } from '../errors.js';
 import { hasStalled } from '../jobs/counters.js';
@@ -100,16 +100,24 @@ export class Intake {
     if (this.hasFreedSlot) this.wakeUp.notify();
   }
 
-  /** Called with the result of each call of the processor. */
-  followProcessor(id: string, token: string, result: unknown): void {
+  /** Calls the processor, and follows it to its end. */
+  runProcessor<Result>(id: string, token: string, processor: () => Result): Result {
     const job = this.scope.activeJobs.find(this.scope.queue, id, token);
-    if (!job) return;
+    if (!job) return processor();
+    const { inheritLimitKey } = this.scope;
+    const state = { hasHandlerEnded: false };
+    // Tracking the processor's asynchronous work is costly, so only a job with a key to pass on pays for it.
+    const limitKey = inheritLimitKey ? job.context.limitKey : undefined;
+    const result =
+      limitKey === undefined ? processor() : runInAdaptedJob({ limitKey, inheritLimitKey, state }, processor);
     job.isProcessing = true;
     const onEnd = () => {
       job.isProcessing = false;
+      state.hasHandlerEnded = true;
       if (this.spareSlots.lingering.delete(job) && this.wasSpareFetch) this.wakeUp.notify();
     };
     Promise.resolve(result).then(onEnd, onEnd);
+    return result;
   }
 
   /** Whether BullMQ's `drained` event must wait, because it was only a spare slot that has found no job. */

@@ -96,6 +96,10 @@ export class AttemptDetails {
     return this.assignment.spec?.queue ?? '';
   }
 
+  get limitKey(): string | undefined {
+    return this.assignment.spec?.limitKey || undefined;
+  }
+
   get priority(): number {
     return this.assignment.spec?.priority ?? 0;
   }

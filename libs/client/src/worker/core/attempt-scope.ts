@@ -17,7 +17,19 @@ export interface RunningStep {
 /** The attempt and the step to which timers, callbacks, promises and subprocesses belong. See ADR 0051. */
 interface Scope {
   readonly attempt: GuardedAttempt | undefined;
-  readonly step?: RunningStep;
+  readonly step?: RunningStep | undefined;
+  /** The job whose limit key the work may inherit. It is the attempt, except in another library's processor. */
+  readonly job?: RunningJob | undefined;
+  /** The key of the innermost `withLimitKey` since the job's start. The empty string means no key. */
+  readonly blockKey?: string | undefined;
+}
+
+/** @internal What decides whether other jobs inherit a job's limit key. */
+export interface RunningJob {
+  readonly limitKey: string | undefined;
+  /** The option of the job's worker. */
+  readonly inheritLimitKey: boolean | undefined;
+  readonly state: { readonly hasHandlerEnded: boolean };
 }
 
 const MAX_CAUSES = 4;
@@ -28,17 +40,33 @@ const attemptsByAbortReason = new WeakMap<object, GuardedAttempt>();
 /** Calls `run`. All asynchronous work that it starts belongs to `attempt`. */
 export function runInAttempt<Result>(attempt: GuardedAttempt, run: () => Result): Result {
   // Without a resource of its own, a handler's call of `enterWith` would also affect the next job's handler.
-  return new AsyncResource('SynodAttempt').runInAsyncScope(() => scopes.run({ attempt }, run));
+  return new AsyncResource('SynodAttempt').runInAsyncScope(() => scopes.run({ attempt, job: attempt }, run));
 }
 
 /** Calls `run`. All asynchronous work that it starts belongs to `step` of the current attempt. */
 export function runInStep<Result>(step: RunningStep, run: () => Result): Result {
-  return scopes.run({ attempt: currentAttempt(), step }, run);
+  const outer = scopes.getStore();
+  return scopes.run({ attempt: outer?.attempt, job: outer?.job, blockKey: outer?.blockKey, step }, run);
 }
 
-/** Calls `run`. The work that it starts belongs to no attempt, even if a handler is the caller. */
+/** @internal Calls another library's processor. All asynchronous work that it starts may inherit the key of `job`. */
+export function runInAdaptedJob<Result>(job: RunningJob, run: () => Result): Result {
+  return scopes.run({ attempt: undefined, job }, run);
+}
+
+/** Calls `run`. All asynchronous work that it starts has `blockKey`, and still belongs to the current attempt. */
+export function runInBlock<Result>(blockKey: string, run: () => Result): Result {
+  const outer = scopes.getStore();
+  return scopes.run({ attempt: outer?.attempt, job: outer?.job, step: outer?.step, blockKey }, run);
+}
+
+/** @internal Calls `run`. The work that it starts belongs to no attempt or block, even if a handler is the caller. */
 export function runOutsideAttempts<Result>(run: () => Result): Result {
   return scopes.getStore() === undefined ? run() : scopes.run(undefined, run);
+}
+
+export function currentScope(): Scope | undefined {
+  return scopes.getStore();
 }
 
 export function currentAttempt(): GuardedAttempt | undefined {

@@ -55,6 +55,7 @@ export interface AttemptModules {
   readonly clock: Clock;
   readonly safeguards: readonly Safeguard[];
   readonly logOutput: LogOutput | undefined;
+  readonly inheritLimitKey?: boolean | undefined;
   /** Returns the worker's finished logs that the archive has yet to read, or undefined if the cluster has no archive. */
   readonly archiveBacklog?: (() => ArchiveBacklog | undefined) | undefined;
   createDurableRun(attempt: HeldAttempt, assignment: WireAssignment): DurableRun;
@@ -79,6 +80,7 @@ export function createAttempt(assignment: WireAssignment, modules: AttemptModule
 class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, GuardedAttempt {
   state: AttemptState = WAITING;
   readonly safeguards: readonly Safeguard[];
+  readonly inheritLimitKey: boolean | undefined;
   /** The job's timeout, plus the time that the handler has waited for the value store. Infinity during such a wait. */
   timeoutMs: number;
   /** Why the attempt's signal is aborted. Undefined if it is not. */
@@ -117,6 +119,7 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
   ) {
     super(assignment);
     this.safeguards = modules.safeguards;
+    this.inheritLimitKey = modules.inheritLimitKey;
     this.timeoutMs = assignment.spec?.startToCloseTimeoutMs || Infinity;
     this.replayLog = assignment.journal.length > 0 ? new ReplayLog(assignment.journal.length) : undefined;
     this.secretMask = assignment.spec?.handler?.secretPayload ? new SecretMask(this.payload) : undefined;

@@ -60,6 +60,7 @@ export interface RunnerModules {
   readonly values?: ValueTransfers;
   /** True if the handlers only pass their jobs on to another library, such as BullMQ. They get an `AdapterContext`. */
   readonly isAdapter?: boolean | undefined;
+  readonly inheritLimitKey?: boolean | undefined;
 }
 
 /** The causes of a stop that don't come from the attempt's own work. */
@@ -113,6 +114,7 @@ export class AttemptRunner {
       safeguards,
       logOutput,
       archiveBacklog,
+      inheritLimitKey: modules.inheritLimitKey,
       createDurableRun: (attempt, assignment) => runs.create(attempt, assignment),
       createStore: (attempt) => this.createStore(attempt),
       failWithUncaught: (attempt, error) => this.failWithUncaught(attempt, error),

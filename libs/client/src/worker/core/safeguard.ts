@@ -42,6 +42,9 @@ export interface GuardedAttempt {
   readonly attempt: number;
   readonly fencingToken: string;
   readonly handlerName: string;
+  readonly limitKey: string | undefined;
+  /** The worker's option. */
+  readonly inheritLimitKey: boolean | undefined;
   readonly isAtMostOnce: boolean;
   readonly leaseMs: number;
   readonly timeoutMs: number;

@@ -68,6 +68,7 @@ export interface SessionOptions {
   readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
   readonly logOutput: LogOutput | undefined;
   readonly isAdapter?: boolean | undefined;
+  readonly inheritLimitKey?: boolean | undefined;
 }
 
 export interface SessionModules {
@@ -201,6 +202,7 @@ export class Session {
       archiveBacklog: () => (this.opened?.welcome.copiesOutput ? this.archiveBacklog : undefined),
       values: this.values,
       isAdapter: options.isAdapter,
+      inheritLimitKey: options.inheritLimitKey,
       journal: {
         submitMiddleware: options.submitMiddleware,
         isInSession: () => this.stream.isCaughtUp,

@@ -4,6 +4,7 @@ import type { WireAssignment, WireJournalAnswer, WireJournalWriteInput } from '@
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { systemTime } from '../../system-time.js';
 import type { HeldAttempt } from '../core/attempt.js';
+import { runOutsideAttempts } from '../core/attempt-scope.js';
 import type { AttemptState } from '../core/attempt-state.js';
 import { DurableRun } from './durable-run.js';
 import type { EntryWrite } from './host.js';
@@ -38,7 +39,7 @@ export class AttemptRuns {
    * context. Otherwise a new connection or the next job's handler would inherit whatever this handler keeps in an
    * `AsyncLocalStorage`.
    */
-  private readonly workerContext = new AsyncResource('SynodWorker');
+  private readonly workerContext = runOutsideAttempts(() => new AsyncResource('SynodWorker'));
 
   constructor(private readonly modules: AttemptRunsModules) {}
 
@@ -68,6 +69,7 @@ export class AttemptRuns {
       safeguards: attempt.safeguards,
       replayLog: attempt.replayLog,
       submitMiddleware: journal?.submitMiddleware,
+      inheritedLimitKey: attempt.inheritLimitKey === false ? undefined : attempt.limitKey,
       signal: () => attempt.signal,
       hasHandlerEnded: () => attempt.state.hasHandlerEnded,
       isStopping: () => (attempt.abortReason ?? attempt.deferral ?? attempt.retryRequest) !== undefined,

@@ -1,4 +1,5 @@
 import { JOBS_TOO_LARGE, type WireJournalAnswer } from '@synod/wire';
+import { blockKeyOr } from '../../limit-keys/default-key.js';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
 import { detachSurplus, movableBytes } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
@@ -49,12 +50,14 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
   }
   const specs = inStoredOrder(jobs, match);
   const fingerprints = inStoredOrder(listed, match);
+  // The fingerprints leave this key out, so that a replay matches whatever key the call was recorded with.
+  const limitKey = blockKeyOr(run.host.inheritedLimitKey);
 
   /** The write that the cluster has accepted. */
   let accepted: EntryWrite | undefined;
 
   function send(given: readonly JobSpec[]): Promise<WireJournalAnswer | undefined> {
-    return write(run.checked(() => callOf(name, given, isList, hasStore)));
+    return write(run.checked(() => callOf(name, given, { isList, hasStore, limitKey })));
   }
 
   async function write({ call, payloads }: PreparedCall): Promise<WireJournalAnswer | undefined> {
@@ -80,7 +83,7 @@ export function checkCall(run: RunState, { method, name, stored, jobs }: Call): 
     if (accepted !== undefined) return run.send(accepted);
     if (submitMiddleware === undefined) return send(specs);
     // The jobs are checked first, so that the middleware never sees a misuse.
-    run.checked(() => callOf(name, specs, isList, hasStore));
+    run.checked(() => callOf(name, specs, { isList, hasStore, limitKey }));
     return submitWithMiddleware(submitMiddleware, { specs, send, jobIdsOf });
   }
 

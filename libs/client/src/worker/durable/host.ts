@@ -48,6 +48,8 @@ export interface DurableHost extends StepOwner {
   readonly safeguards: readonly Safeguard[];
   readonly replayLog: ReplayLog | undefined;
   readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
+  /** The limit key that called jobs inherit, if they do. */
+  readonly inheritedLimitKey: string | undefined;
   signal(): AbortSignal;
   hasHandlerEnded(): boolean;
   /** Whether the attempt was told to stop, or has asked for a snooze or a retry. */

@@ -151,6 +151,13 @@ export function checkCalledJobs(name: string, jobs: readonly HandlerJob[], store
   }
 }
 
+interface CallSettings {
+  readonly isList: boolean;
+  readonly hasStore: boolean;
+  /** The limit key for jobs without one of their own. */
+  readonly limitKey: string | undefined;
+}
+
 /** A call's write to the journal, and the large payloads that must be uploaded before it is sent. */
 export interface PreparedCall {
   readonly call: WireCallInput;
@@ -158,8 +165,14 @@ export interface PreparedCall {
 }
 
 /** @throws DurableStepError */
-export function callOf(name: string, jobs: readonly JobSpec[], isList: boolean, hasStore: boolean): PreparedCall {
-  const specs = jobs.map((job, index) => refuseIfInvalid(`job ${index} of the call "${name}"`, () => specToWire(job)));
+export function callOf(
+  name: string,
+  jobs: readonly JobSpec[],
+  { isList, hasStore, limitKey }: CallSettings,
+): PreparedCall {
+  const specs = jobs.map((job, index) =>
+    refuseIfInvalid(`job ${index} of the call "${name}"`, () => specToWire(job, limitKey)),
+  );
   const payloads = refuseIfInvalid(`a job of the call "${name}"`, () => detachLargePayloads(specs));
   const tooLarge = sizeProblem(payloads[0]?.length ?? 0, PAYLOAD_MAX_BYTES, hasStore);
   if (tooLarge !== undefined) throw new DurableStepError(`a payload of the call "${name}" ${tooLarge}`);

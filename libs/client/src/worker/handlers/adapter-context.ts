@@ -7,6 +7,7 @@ import type { AbortReason, HandlerContext, RetryMethods } from './context.js';
 export interface AdapterContext extends Omit<HandlerContext, 'signal' | keyof RetryMethods>, RetryMethods {
   readonly queue: string;
   readonly priority: number;
+  readonly limitKey: string | undefined;
   readonly isPrefetched: boolean;
   /** Why the handler should stop. Undefined if it should not. */
   readonly abortReason: Pick<AbortReason, 'message' | 'code'> | undefined;

@@ -562,6 +562,9 @@ export const OPEN_CALLS_LEVEL = 19;
 /** The feature level from which a submission is refused if it would be merged into a job of another handler. */
 export const OTHER_HANDLERS_LEVEL = 19;
 
+/** The feature level from which a repeated idempotency key matches even if the jobs' limit keys differ. */
+export const IGNORED_LIMIT_KEYS_LEVEL = 19;
+
 /** The feature level from which a step fails if a near miss, such as `True` for `true`, would decide its condition. */
 export const NEAR_MISSES_LEVEL = 19;
 

@@ -128,7 +128,14 @@ function completeUpload(situation: Situation, command: SubmitJobs, stagingId: st
   for (const spec of [...specs, ...uploaded]) hasher.add(spec);
   const staged = { stagingId, jobCount: uploaded.length, ...hasher.finish() };
   const untracedHash = { specsHashA: 1, specsHashB: uploaded.length };
-  return { ...command, specs, staged, ...(uses(situation, 13, 0.3) && { untracedHash }) };
+  const contextFreeHash = { specsHashA: 3, specsHashB: uploaded.length };
+  return {
+    ...command,
+    specs,
+    staged,
+    ...(uses(situation, 13, 0.3) && { untracedHash }),
+    ...(uses(situation, 19, 0.3) && { contextFreeHash }),
+  };
 }
 
 /** Picks a job as the history returns it, which is the record with which the job last left the state. */

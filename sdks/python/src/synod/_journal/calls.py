@@ -16,6 +16,7 @@ from synod._journal.journal import Journal, Thrown
 from synod._journal.running_steps import RunningStep
 from synod._journal.runtimes import Runtime, run_blocking
 from synod._journal.waits import send, wait
+from synod._limit_keys import default_key
 from synod.durable.errors import CallFailed, CallOutcome
 from synod.durable.selection import StartedCall
 from synod.errors import InvalidArgumentError
@@ -42,7 +43,9 @@ async def call(name: str, given: Any, is_list: bool, journal: Journal, runtime: 
     prints = [fingerprints.of_spec(spec) for spec in _checked_specs(name, jobs, is_list, journal)]
     order = _stored_order(entry, prints, journal)
     sent_prints = [prints[index] for index in order]
-    write = CallWrite(name, [jobs[index] for index in order], is_list, sent_prints)
+    write = CallWrite(
+        name, [jobs[index] for index in order], is_list, sent_prints, default_limit_key=_default_key(journal)
+    )
     latest = entry
 
     async def send_call() -> Entry:
@@ -71,7 +74,8 @@ async def start(name: str, job: Any, journal: Journal, runtime: Runtime) -> Star
         await journal.replay_turn(stored, runtime)
         entry = stored
     elif (entry := await journal.outcome_of(name, "start", stored, runtime)) is None:
-        entry = await _send_start(CallWrite(name, [job], False, prints, is_start=True), stored, journal, runtime)
+        write = CallWrite(name, [job], False, prints, is_start=True, default_limit_key=_default_key(journal))
+        entry = await _send_start(write, stored, journal, runtime)
     elif entry.is_cancelled:
         return journal.throw(entry, journal.clean_up.begin())
     started: StartedCall[Any] = StartedCall(str.__str__(name), entry.children[0].job_id)
@@ -90,6 +94,11 @@ async def _send_start(write: CallWrite, stored: Entry | None, journal: Journal, 
         return await _send_call(write, stored, journal, runtime)
     finally:
         journal.steps.end(running)
+
+
+def _default_key(journal: Journal) -> str | None:
+    """Called jobs inherit by default, because a job that waits for them is suspended, and holds no place."""
+    return default_key(None, by_default=True, job=journal.context)
 
 
 def _checked_specs(name: str, jobs: Sequence[Any], is_list: bool, journal: Journal) -> list[dict[str, Any]]:

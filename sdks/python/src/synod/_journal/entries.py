@@ -189,6 +189,8 @@ class CallWrite(NamedTuple):
     fingerprints: Sequence[str] = ()
     is_start: bool = False
     open_wait: str = ""
+    default_limit_key: str | None = None
+    """For jobs without a key. The fingerprints leave it out, so a replay matches whatever key was recorded."""
 
 
 class ReceiveWrite(NamedTuple):

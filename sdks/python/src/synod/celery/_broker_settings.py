@@ -12,6 +12,7 @@ OBEYED_OPTIONS = {
     "connect_retries_timeout",
     "deadletter_queue",
     "errback",
+    "inherit_limit_key",
     "interval_max",
     "interval_start",
     "interval_step",
@@ -105,7 +106,7 @@ def check_connection(connection: Any) -> None:
         elif name not in OBEYED_OPTIONS and name not in _HARMLESS_OPTIONS:
             raise ImproperlyConfigured(
                 f"Synod has no transport option {name!r}: remove it from broker_transport_options. "
-                "Synod's own options are limit_key and priority_order."
+                "Synod's own options are limit_key, inherit_limit_key and priority_order."
             )
 
 

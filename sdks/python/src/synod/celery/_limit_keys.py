@@ -1,31 +1,24 @@
-"""Gives each task its limit key, from the function in the transport option `limit_key`."""
+"""Gives each task its limit key, from its own option, the transport's function, a block or the running job."""
 
 import inspect
 import logging
-import math
-import re
 import threading
 import traceback
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from decimal import Decimal
-from numbers import Integral
 from typing import Any
-from uuid import UUID
 
 from celery.exceptions import ImproperlyConfigured
 from celery.utils.dispatch import Signal
 from celery.utils.imports import symbol_by_name
 
+from synod._key_text import key_text
+from synod._limit_keys import default_key, running_job
 from synod.celery._messages import TaskMessage
 
 KeyFunction = Callable[[str, Any, dict[str, Any]], object]
 
 _logger = logging.getLogger("synod.celery")
-
-# The cluster has the same rules. Its refusal would come too late for a fallback, and would fail a whole batch.
-_MAX_KEY_CHARACTERS = 256
-_UNPRINTABLE = re.compile(r"[\x00-\x1f\x7f\ud800-\udfff]")
 
 _APPLICATION_METHODS = ("__call__", "run", "before_start", "on_success", "on_failure", "on_retry", "after_return")
 
@@ -44,6 +37,9 @@ _running = _Running()
 def sending_for(task: Any, message: TaskMessage) -> Iterator[None]:
     """Lets the task's retries, and the tasks that follow it, find its key."""
     _running.task, _running.message = task, message
+    if (job := running_job()) and job.limit_key is None:
+        # A job that polls for a chord or reports a cancellation has no key itself, but passes on that of its task.
+        job.limit_key = message.limit_key
     try:
         yield
     finally:
@@ -64,21 +60,29 @@ def load_key_function(option: object) -> KeyFunction | None:
     return function
 
 
-def limit_key_of(published: dict[str, Any], function: KeyFunction | None) -> str | None:
-    """Returns the key for kombu's message. Raises ValueError if the function fails for the application's own send."""
+def inheritance_option(transport_options: Mapping[str, object]) -> bool | None:
+    """Returns the transport option `inherit_limit_key`, and raises ImproperlyConfigured if it is invalid."""
+    option = transport_options.get("inherit_limit_key")
+    if option is None or isinstance(option, bool):
+        return option
+    raise ImproperlyConfigured(f"The transport option inherit_limit_key is True or False, not {option!r}")
+
+
+def limit_key_of(published: dict[str, Any], function: KeyFunction | None, inherit: bool | None) -> str | None:
+    """Returns the key for kombu's message. Raises ValueError if the application's own send gets no valid key."""
     headers, running = published["headers"], _running.message
     if running and headers["id"] == running.task_id and headers["retries"] > running.headers["retries"]:
         return running.limit_key
     name = headers["task"]
-    if function is None or name.startswith("celery."):
-        return None
+    # Celery passes an option of `apply_async` that it doesn't know on as a property.
+    given = published["properties"].get("limit_key")
+    source = "transport option" if given is None else "option"
     try:
-        # This process has just serialized the body, so it can trust any content type.
-        message = TaskMessage.of_published(published, queue="", job_priority=0)
-        args, kwargs, _embedded = message.to_kombu(accept={message.content_type}).payload
-        return _as_key(function(name, args, kwargs))
+        if given is None and function is not None and not name.startswith("celery."):
+            given = function(name, *_arguments_of(published))
+        return default_key(inherit, by_default=True) if given is None else key_text(given) or None
     except Exception as error:
-        problem = f"The transport option limit_key failed for the task {name}: {type(error).__name__}: {error}"
+        problem = f"The {source} limit_key failed for the task {name}: {type(error).__name__}: {error}"
         if running is None or _is_sent_by_application(_running.task):
             # kombu would take some of the function's own errors for a lost connection, and send again.
             raise ValueError(problem) from error
@@ -86,34 +90,11 @@ def limit_key_of(published: dict[str, Any], function: KeyFunction | None) -> str
         return running.limit_key
 
 
-def _as_key(value: object) -> str | None:
-    if value is None:
-        return None
-    key = _as_text(value)
-    if not key:
-        raise ValueError("a key can't be empty: return None for a task without a key")
-    if _UNPRINTABLE.search(key):
-        raise ValueError("a key can't have control characters or unpaired surrogates")
-    # The cluster counts UTF-16 code units.
-    length = len(key.encode("utf-16-le")) // 2
-    if length > _MAX_KEY_CHARACTERS:
-        raise ValueError(f"the key has {length} characters: shorten it to {_MAX_KEY_CHARACTERS}")
-    return key
-
-
-def _as_text(value: object) -> str:
-    if isinstance(value, str):
-        # A member of a string enum becomes its value.
-        return str.__str__(value)
-    if isinstance(value, UUID):
-        return str(value)
-    if isinstance(value, Integral) and not isinstance(value, bool):
-        return str(int(value))
-    if isinstance(value, float | Decimal):
-        if not math.isfinite(value):
-            raise ValueError(f"a key can't be {value}")
-        return str(int(value) if value == int(value) else value)
-    raise TypeError(f"a key is a string, a number, a UUID or None, not a {type(value).__name__}")
+def _arguments_of(published: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
+    message = TaskMessage.of_published(published, queue="", job_priority=0)
+    # This process has just serialized the body, so it can trust any content type.
+    args, kwargs, _embedded = message.to_kombu(accept={message.content_type}).payload
+    return args, kwargs
 
 
 def _is_sent_by_application(task: Any) -> bool:

@@ -120,8 +120,9 @@ class TaskMessage:
         }
         if eta := self.eta:
             spec["run_at"] = eta
-        if limit_key := self.limit_key:
-            spec["limit_key"] = limit_key
+        # The task that polls for a chord's end would use up the key's rate, which the chord's members need.
+        if self.limit_key and self.headers["task"] != "celery.chord_unlock":
+            spec["limit_key"] = self.limit_key
         return spec
 
 

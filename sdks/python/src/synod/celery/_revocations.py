@@ -51,7 +51,7 @@ def revocation() -> None:
 def revoke(task_id: str, *, terminate_with: int | None) -> None:
     client = synod.default_client()
     # The task may be sent only later, as the next task of a chain or as a retry.
-    client.submit(revocation.job(unique_key=task_id))
+    client.submit(revocation.job(unique_key=task_id, limit_key=""))
     states: list[JobState] = [*UNSTARTED, "assigned", "running"] if terminate_with else UNSTARTED
     reason = reason_with(terminate_with) if terminate_with else "revoked"
     force = terminate_with == _SIGKILL

@@ -121,7 +121,7 @@ class Tries:
                 self._is_cleared = "task id" not in self._recorded
                 sent = amqp.as_task_v2(task_id, name, ignore_result=self._task.ignore_result, **call)
                 route = amqp.router.route({"queue": getattr(self._task, "queue", None)}, name, **call)
-                if limit_key := self._context.spec.get("limit_key"):
+                if limit_key := self._context.limit_key:
                     sent.properties[LIMIT_KEY_PROPERTY] = limit_key
                 body = json.dumps(sent.body)
                 return TaskMessage(

@@ -20,7 +20,7 @@ import synod
 from synod.celery._cancellations import Cancellations
 from synod.celery._command_line import DEFAULT_APP, CommandLine, copy_flags_to_settings
 from synod.celery._lifecycle import Lifecycle
-from synod.celery._limit_keys import load_key_function
+from synod.celery._limit_keys import inheritance_option, load_key_function
 from synod.celery._logging import complete_logging
 from synod.celery._main_process import MainProcess
 from synod.celery._messages import handler_name, queue_label, queue_name
@@ -99,6 +99,8 @@ class CeleryApplication(Application):
         self._worker = app.Worker(**options)
         # A wrong path stops the worker now, instead of breaking its first chain.
         load_key_function(app.conf.broker_transport_options.get("limit_key"))
+        if (inherit := inheritance_option(app.conf.broker_transport_options)) is not None:
+            process.inherit_limit_key = inherit
         self._processes = load.processes if has_fixed_size else self._worker.concurrency
         if line:
             copy_flags_to_settings(self._worker)

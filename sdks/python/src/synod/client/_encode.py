@@ -8,6 +8,7 @@ from datetime import date, datetime, timedelta
 from typing import Any
 
 from synod._invocation.options import DefaultDuplicatePolicy
+from synod._step_jobs import step_jobs
 from synod.client._field import Field
 from synod.client._large_payloads import checked_large_payload, is_large
 from synod.client._schema import ENUMS, FIELDS
@@ -67,6 +68,26 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
     return encoded
 
 
+def encode_job(job: object, default_limit_key: str | None, path: str = "") -> dict[str, Any]:
+    """Encode a job to submit. It gets `default_limit_key` unless it names a key, as do its steps and `on_failure`."""
+    spec = encode("JobSpec", job, path)
+    if default_limit_key is not None:
+        _add_limit_key(spec, default_limit_key)
+    return spec
+
+
+def _add_limit_key(spec: dict[str, Any], key: str) -> None:
+    if "onFailure" in spec:
+        _add_limit_key(spec["onFailure"], key)
+    # A workflow and a `wait` step run on no worker, so they can't have a limit key.
+    if "limitKey" in spec or spec.get("limitKeyFrom") or "wait" in spec:
+        return
+    if "workflow" not in spec:
+        spec["limitKey"] = key
+    for step in step_jobs(spec):
+        _add_limit_key(step, key)
+
+
 def _refuse_unset_timing(spec: Mapping[str, object]) -> None:
     given = [name for name in ("cron", "every", "timing") if name in spec]
     if given and all(spec[name] is None for name in given):
@@ -120,6 +141,10 @@ def to_milliseconds(value: object, path: str) -> int:
 
 def to_seconds(value: object, path: str) -> float:
     return to_milliseconds(value, path) / 1000
+
+
+def optional_bool(value: object, path: str) -> bool | None:
+    return None if value is None else _bool(value, path)
 
 
 def _expand_shorthand(model: str, value: object) -> object:

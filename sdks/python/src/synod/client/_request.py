@@ -11,7 +11,7 @@ from urllib.parse import quote, urlencode
 
 from synod._journal.limits import MAX_VALUE_BYTES, topic_problem, utf8_size
 from synod._value_limits import MAX_STORED_BYTES
-from synod.client._encode import encode, json_text, to_milliseconds
+from synod.client._encode import encode, encode_job, json_text, to_milliseconds
 from synod.client._http import Endpoint, HttpRequest, encode_request
 from synod.client._large_payloads import LargePayload, PayloadRefs
 from synod.client._settings import header_value
@@ -227,7 +227,13 @@ def check_secret_data(text: str) -> None:
 
 
 def message(
-    to: object, topic: str, data: object, submitter: str, key: str | None, lifetime: timedelta | None
+    to: object,
+    topic: str,
+    data: object,
+    submitter: str,
+    key: str | None,
+    lifetime: timedelta | None,
+    default_limit_key: str | None,
 ) -> Request:
     """Create the request that sends a message to a job's id, or by a job's unique key."""
     lifetime_ms = _key_lifetime_ms(key, lifetime)
@@ -242,7 +248,7 @@ def message(
     }
     if isinstance(to, str):
         return Request("POST", path_of("jobs", to, "/messages"), body, idempotency_key=key)
-    spec = encode("JobSpec", to)
+    spec = encode_job(to, default_limit_key)
     if spec.get("handler", {}).get("secretPayload"):
         check_secret_data(text)
     by_key = {**body, "spec": spec, "submitter": submitter}

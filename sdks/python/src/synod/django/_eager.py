@@ -32,7 +32,7 @@ class EagerClient(TestClient):
     """Runs each job when it is submitted, in the caller's thread and transaction, and raises the job's exception."""
 
     def __init__(self) -> None:
-        super().__init__()
+        super().__init__(inherit_limit_key=_settings.read().get("INHERIT_LIMIT_KEY"))
         self._errors: dict[str, Exception] = {}
         """The latest exception of each job or child job that is being run."""
         self._test_of_keys: object = None

@@ -43,6 +43,7 @@ RULES = {
         lambda value: isinstance(value, timedelta) and value > timedelta(0),
     ),
     "EAGER": _BOOLEAN,
+    "INHERIT_LIMIT_KEY": _BOOLEAN,
     "IMPORTS": _Rule("a list of module names", _is_list_of_strings),
 }
 

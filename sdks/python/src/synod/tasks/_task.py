@@ -72,6 +72,7 @@ class Task(TaskWithOptions[Parameters, Returned], Handler[Mapping[str, Any], Any
         if running_context.get() is not None:
             return cast(Returned, self.function(*args, **kwargs))
         context = Context(job_id=f"direct-{os.urandom(6).hex()}", is_last_try=True)
+        context._is_direct_call = True
         with running_in(context):
             value = self.function(*args, **kwargs)
         return cast(Returned, _await_in(context, value) if inspect.iscoroutine(value) else value)

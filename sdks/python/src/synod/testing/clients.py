@@ -19,7 +19,7 @@ from synod.client._async.queues import AsyncQueues
 from synod.client._async.secrets import AsyncSecrets
 from synod.client._async.sso import AsyncSso
 from synod.client._bulk import OMITTED, selected_ids
-from synod.client._encode import encode
+from synod.client._encode import encode, optional_bool
 from synod.client._job_id import TypedJob
 from synod.client._request import Request
 from synod.client._settings import Settings
@@ -54,13 +54,19 @@ class TestClient(Client):
     Durable sleeps and the back-offs of steps are skipped, and a called job runs with its caller. `drain` doesn't end a
     wait for a signal or a message. `wait` makes that wait time out, or raises `WaitTimeoutError` if the wait has no
     timeout. A step's own `timeout` applies in real time. With `interrupt_steps`, a handler starts again after each
-    durable step, which shows whether it can be replayed.
+    durable step, which shows whether it can be replayed. `inherit_limit_key` is the worker's option of that name.
     """
 
     __test__ = False  # Keeps pytest from collecting this class.
 
-    def __init__(self, *handlers: str | ModuleType | Handler[Any, Any], interrupt_steps: bool = False) -> None:
+    def __init__(
+        self,
+        *handlers: str | ModuleType | Handler[Any, Any],
+        interrupt_steps: bool = False,
+        inherit_limit_key: bool | None = None,
+    ) -> None:
         self._jobs = InMemoryRetries(find_handlers(handlers), interrupt_steps=interrupt_steps)
+        self._jobs.inherit_limit_key = self._inherit_limit_key = optional_bool(inherit_limit_key, "inherit_limit_key")
         self._calls = _NoCalls(InMemorySchedules(self._jobs))
         self._submitter = ""
         self.schedules = RecordedSchedules(self._calls, self._jobs)
@@ -190,8 +196,14 @@ class AsyncTestClient(AsyncClient):
 
     __test__ = False  # Keeps pytest from collecting this class.
 
-    def __init__(self, *handlers: str | ModuleType | Handler[Any, Any], interrupt_steps: bool = False) -> None:
+    def __init__(
+        self,
+        *handlers: str | ModuleType | Handler[Any, Any],
+        interrupt_steps: bool = False,
+        inherit_limit_key: bool | None = None,
+    ) -> None:
         self._jobs = InMemoryRetries(find_handlers(handlers), interrupt_steps=interrupt_steps)
+        self._jobs.inherit_limit_key = self._inherit_limit_key = optional_bool(inherit_limit_key, "inherit_limit_key")
         self._stored_schedules = InMemorySchedules(self._jobs)
         self._calls = _AsyncNoCalls(self._stored_schedules)
         self._submitter = ""

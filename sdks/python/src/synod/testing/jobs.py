@@ -11,12 +11,13 @@ from datetime import datetime, timezone
 from typing import Any
 
 from synod._invocation.options import snapshot
+from synod._limit_keys import default_key
 from synod._progress_values import last_progress_value
 from synod._retries import DEFAULT_MAX_ATTEMPTS, JobTries, Retry, RetryRules
 from synod._secret_mask import SecretMask
 from synod._step_jobs import step_jobs
 from synod.client._decode import decode
-from synod.client._encode import encode
+from synod.client._encode import encode, encode_job
 from synod.client._job_id import JobId, ResultDecoder
 from synod.client._large_payloads import with_inline_payloads
 from synod.client._own_duplicate import refuse_own_duplicate
@@ -41,8 +42,8 @@ from synod.testing.limit_keys import check_limit_keys, with_key_from_parameter
 from synod.testing.other_handlers import Holder, refuse_other_handlers
 from synod.testing.parameters import check_values
 from synod.testing.reserved_keys import ReservedKeys, exclusive_key, key_in_queue
+from synod.testing.sender_context import without_sender_context
 from synod.testing.snooze import with_snooze
-from synod.testing.trace_context import without_trace_context
 from synod.testing.validation import check_fields, check_options
 from synod.testing.values import InMemoryValues
 from synod.worker.core.child import errors
@@ -82,6 +83,8 @@ class InMemoryJobs:
 
     def __init__(self, handlers: Mapping[str, Handler[Any, Any]]) -> None:
         self.values = InMemoryValues()
+        self.inherit_limit_key: bool | None = None
+        """The option of the test client, which is both a client and a worker."""
         self._handlers = dict(handlers)
         self._jobs: dict[str, Job] = {}
         self._reserved_keys = ReservedKeys(self._jobs)
@@ -92,7 +95,8 @@ class InMemoryJobs:
 
     def submit(self, jobs: Iterable[JobSpec | HasSpec], key: str | None) -> list[JobId[Any]]:
         jobs = [snapshot(job) for job in jobs]
-        specs = [_checked_spec(job) for job in jobs]
+        limit_key = default_key(self.inherit_limit_key)
+        specs = [_checked_spec(job, limit_key) for job in jobs]
         with self._lock:
             self.learn_tasks(jobs)
             earlier = self._earlier_use_of(key, specs)
@@ -199,7 +203,7 @@ class InMemoryJobs:
         earlier = self._submissions.get(key or "")
         if earlier is None:
             return None
-        if earlier.message != message or without_trace_context(earlier.specs) != without_trace_context(specs):
+        if earlier.message != message or without_sender_context(earlier.specs) != without_sender_context(specs):
             raise ConflictError(
                 f"the idempotency key {key!r} was used for a different submission", reason="IDEMPOTENCY_KEY_REUSED"
             )
@@ -217,6 +221,7 @@ class InMemoryJobs:
                 raise LookupError(f"the test client has no handler {call['handler']!r}: pass it or its module")
             payload = self.values.read(call["payload_ref"]) if "payload_ref" in call else call.get("payload", b"")
             self._running[job_id] = _context_of(job, self._handlers[call["handler"]], write_log)
+            self._running[job_id]._inherit_limit_key = self.inherit_limit_key
             if call.get("secret_payload"):
                 self._running[job_id]._secret_mask = SecretMask(payload)
             self._update(job_id, state="running")
@@ -226,6 +231,7 @@ class InMemoryJobs:
         """Returns the attempt as it is recorded."""
         with self._lock:
             context = self._running.pop(job_id)
+            context._has_attempt_ended = True
             job = self.get(job_id)
             if context.snoozed_for is not None and context._open_journal().misuse is None:
                 attempt = with_snooze(job, attempt, context)
@@ -360,9 +366,9 @@ class InMemoryJobs:
         self._jobs[job_id] = replace(self._jobs[job_id], **changes)
 
 
-def _checked_spec(job: JobSpec | HasSpec) -> JobSpec:
+def _checked_spec(job: JobSpec | HasSpec, default_limit_key: str | None = None) -> JobSpec:
     """Like `stored_spec`, but also applies the checks of a cluster."""
-    encoded = with_inline_payloads(encode("JobSpec", job))
+    encoded = with_inline_payloads(encode_job(job, default_limit_key))
     check_fields("JobSpec", encoded)
     check_options(encoded)
     check_values(encoded.get("params", ()), encoded.get("paramValues", {}), "param_values")
@@ -433,6 +439,7 @@ def _context_of(job: Job, handler: Handler[Any, Any], write_log: Callable[[str],
         is_last_try=rules.is_last_try,
         retry_rules=rules,
         fencing_token=number,
+        limit_key=job.spec.get("limit_key"),
         params=values,
         param_texts=texts,
         write_log=write_log,

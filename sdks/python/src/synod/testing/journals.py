@@ -287,7 +287,8 @@ class InMemoryJournals(InMemoryWorkflows):
                 self._handlers.setdefault(job.handler.name, job.handler)
             spec = dict(snapshot(getattr(job, "spec", job)))
             spec["queue"] = spec.get("queue") or self._jobs[job_id].spec["queue"]
-            children[index] = replace(children[index], job_id=self._add(_checked_spec(cast(JobSpec, spec))))
+            child_id = self._add(_checked_spec(cast(JobSpec, spec), write.default_limit_key))
+            children[index] = replace(children[index], job_id=child_id)
             self._update(children[index].job_id, called_by=CalledBy(job_id=job_id, name=write.name, index=index))
         record.entries[write.name] = replace(record.entries[write.name], children=children)
 

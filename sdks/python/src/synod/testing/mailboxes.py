@@ -7,6 +7,7 @@ from dataclasses import replace
 from synod._invocation.options import snapshot
 from synod._journal import limits
 from synod._journal.entries import ReceiveWrite, SelectWrite, Write
+from synod._limit_keys import default_key
 from synod.client._job_id import JobId
 from synod.client._request import check_secret_data, message_data
 from synod.context import Context
@@ -29,7 +30,7 @@ class InMemoryMailboxes(InMemoryJournals):
     def send(self, to: str | JobSpec | HasSpec, topic: str, data: object, key: str | None) -> SendResult:
         message = MailboxMessage(topic=topic, data=message_data(topic, data), sent_at=now())
         to = snapshot(to)
-        target = to if isinstance(to, str) else _checked_spec(to)
+        target = to if isinstance(to, str) else _checked_spec(to, default_key(self.inherit_limit_key))
         if not isinstance(target, str) and has_secret_payload(target):
             check_secret_data(message.data)
         recipient = target if isinstance(target, str) else (target["queue"], target.get("unique_key"))

@@ -122,7 +122,13 @@ def _context_for(handler: Handler[Any, Any], spec: JobSpec, given: Context | Non
     if given is not None:
         return given
     rules = retry_rules_of(handler, spec, failures=0)
-    return Context(job_id="test", is_last_try=rules.is_last_try, retry_rules=rules, load_spec=lambda: spec)
+    return Context(
+        job_id="test",
+        limit_key=spec.get("limit_key") or None,
+        is_last_try=rules.is_last_try,
+        retry_rules=rules,
+        load_spec=lambda: spec,
+    )
 
 
 def _invoke(

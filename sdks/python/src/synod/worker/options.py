@@ -138,6 +138,11 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
         help="import the application once and fork the processes, which then share its memory (default with --celery)",
     )
     add(
+        "--inherit-limit-key",
+        action=argparse.BooleanOptionalAction,
+        help="give a job's limit key to the jobs that it sends (default: only to durable calls and Celery's tasks)",
+    )
+    add(
         "--disable-safeguards",
         dest="disabled_safeguards",
         type=_safeguards,

@@ -16,6 +16,7 @@ from typing_extensions import Self, TypeVar, Unpack
 
 from synod import models
 from synod._clock import monotonic_seconds
+from synod._limit_keys import default_key, without_inheritance
 from synod.client._sync.calls import Calls
 from synod.client._sync.definitions import Definitions
 from synod.client._sync.queues import Queues
@@ -28,7 +29,7 @@ from synod.client._sync.waits import result_of, timeout_seconds_of, wait_for_job
 from synod.client._sync_io import run_blocking
 from synod.client._bulk import OMITTED, bulk_action
 from synod.client._decode import decode
-from synod.client._encode import encode, encode_query, json_text, to_seconds
+from synod.client._encode import encode, encode_job, encode_query, json_text, optional_bool, to_seconds
 from synod.client._files.notices import warn_of_files
 from synod.client._files.pack import pack_files, path_list
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
@@ -87,6 +88,8 @@ class Client:
         connect_deadline: A shorter deadline that applies until the cluster has first been reached, so that a wrong
             address is noticed soon.
         submitter: A name such as `billing`, which is stored with the jobs, schedules and signals of this client.
+        inherit_limit_key: If true, a job that a handler submits through this client gets the running job's limit key,
+            unless something gives another. `run` never inherits. Defaults to the worker's option, or else to false.
 
     Attributes:
         schedules: The methods for schedules.
@@ -109,6 +112,7 @@ class Client:
         deadline: timedelta = timedelta(seconds=30),
         connect_deadline: timedelta = timedelta(seconds=5),
         submitter: str = "",
+        inherit_limit_key: bool | None = None,
     ) -> None:
         settings = resolve_settings(
             address,
@@ -126,6 +130,7 @@ class Client:
             session_of(settings),
         )
         self._submitter = header_value(submitter, "submitter")
+        self._inherit_limit_key = optional_bool(inherit_limit_key, "inherit_limit_key")
         self.schedules = Schedules(self._calls, submitter)
         self.queues = Queues(self._calls)
         self.secrets = Secrets(self._calls)
@@ -158,7 +163,7 @@ class Client:
                 job's id. The default is a random key, so the client's own retries never create a second job.
             idempotency_key_lifetime: How long the cluster remembers your key: 24 hours by default, at most 7 days.
         """
-        spec = encode("JobSpec", job)
+        spec = encode_job(job, default_key(self._inherit_limit_key))
         request = submission(spec, self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = self._calls.send(request)
         warn_of_submission(answer)
@@ -181,9 +186,10 @@ class Client:
     ) -> builtins.list[JobId[Result]]:
         """Submit up to 10,000 jobs in one request, all or none. Return their ids in the same order."""
         specs, decoders = [], []
+        limit_key = default_key(self._inherit_limit_key)
         # A generator may yield one dict again and again, so each job is encoded before the next is taken.
         for index, job in enumerate(jobs):
-            specs.append(encode("JobSpec", job, f"jobs[{index}]"))
+            specs.append(encode_job(job, limit_key, f"jobs[{index}]"))
             decoders.append(ResultDecoder.for_job(job))
         if not specs:
             return []
@@ -213,7 +219,8 @@ class Client:
         """Submit a job and return its result. This is `submit` followed by `result`."""
         # Refuse an invalid timeout before there is a job.
         timeout_seconds_of(timeout)
-        job_id = self.submit(job, idempotency_key=idempotency_key)
+        with without_inheritance():
+            job_id = self.submit(job, idempotency_key=idempotency_key)
         result: Result = self.result(job_id, timeout=timeout)
         return result
 
@@ -528,7 +535,8 @@ class Client:
             ConflictError: The job has finished, or has no handler.
             ResourceExhaustedError: The mailbox is full.
         """
-        request = message(to, topic, data, self._submitter, idempotency_key, idempotency_key_lifetime)
+        limit_key = default_key(self._inherit_limit_key)
+        request = message(to, topic, data, self._submitter, idempotency_key, idempotency_key_lifetime, limit_key)
         return decode(models.SendResult, self._calls.send(request))
 
     def explain(self, job_id: str) -> models.Explanation:
@@ -537,7 +545,8 @@ class Client:
 
     def plan(self, jobs: Iterable[models.JobSpec | models.HasSpec]) -> Sequence[models.PlannedJob]:
         """Say what would happen to each job or step if it were submitted now, without submitting it."""
-        specs = [encode("JobSpec", job, f"jobs[{index}]") for index, job in enumerate(jobs)]
+        limit_key = default_key(self._inherit_limit_key)
+        specs = [encode_job(job, limit_key, f"jobs[{index}]") for index, job in enumerate(jobs)]
         request = Request("POST", "/v1/jobs:plan", {"specs": specs}, is_dry_run=True, specs=specs)
         answer = self._calls.send_patiently(request)
         return [decode(models.PlannedJob, job) for job in answer["jobs"]]

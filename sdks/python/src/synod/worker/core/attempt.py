@@ -226,6 +226,8 @@ def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
         "fencing_token": assignment.fencing_token,
         "failures": assignment.failed_attempts,
     }
+    if assignment.spec.limit_key:
+        arguments["limit_key"] = assignment.spec.limit_key
     if assignment.gpus:
         arguments["gpus"] = tuple(assignment.gpus)
     if assignment.HasField("part"):

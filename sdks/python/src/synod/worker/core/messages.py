@@ -24,6 +24,7 @@ class Load(NamedTuple):
     reload: bool
     preload: bool
     disabled_safeguards: list[str]
+    inherit_limit_key: bool | None
     celery: str | None
     celery_command: str | None
     hostname: str | None

@@ -24,6 +24,7 @@ class WorkerOptions:
     reload: bool
     preload: bool
     disabled_safeguards: list[str]
+    inherit_limit_key: bool | None
     worker_id: str
     queues: list[str]
     labels: dict[str, str]

@@ -287,6 +287,7 @@ class Supervisor:
             options.reload,
             options.preload,
             options.disabled_safeguards,
+            options.inherit_limit_key,
             options.celery,
             options.celery_command,
             options.hostname,

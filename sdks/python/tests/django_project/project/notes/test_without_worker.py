@@ -55,6 +55,20 @@ class EagerMode(TestCase):
         with self.assertRaisesMessage(SynchronousOnlyOperation, "adelay"):
             writing.write.delay_on_commit([])
 
+    async def test_a_block_gives_its_limit_key_to_the_tasks_of_async_code(self) -> None:
+        with synod.limit_key("acme"):
+            job_ids = [await writing.write.adelay([]), (await mail.count.aenqueue("first")).id]
+        self.assertEqual([synod.default_client().get(job_id).spec["limit_key"] for job_id in job_ids], ["acme"] * 2)
+
+    def test_a_setting_lets_tasks_inherit_limit_keys(self) -> None:
+        @synod.task(limit_key="acme")
+        def parent() -> str | None:
+            return synod.default_client().get(writing.write.delay([])).spec.get("limit_key")
+
+        for option, key in [(None, None), (True, "acme")]:
+            with override_settings(SYNOD={"EAGER": True, "INHERIT_LIMIT_KEY": option}):
+                self.assertEqual(synod.default_client().result(parent.delay()), key)
+
     def test_the_exception_of_the_last_try_reaches_the_caller(self) -> None:
         with self.assertRaises(KeyError):
             writing.fail.with_options(on_failure=writing.write.job(["failed"])).delay()
@@ -168,6 +182,21 @@ class OnCommit(TransactionTestCase):
     def test_without_a_transaction_the_job_is_submitted_at_once(self) -> None:
         writing.write.delay_on_commit([])
         self.assertEqual(self.submitted(), 1)
+
+    def test_a_callback_has_the_limit_key_of_its_block_although_the_commit_comes_later(self) -> None:
+        with synod.limit_key("outer"), transaction.atomic():
+            with synod.limit_key("acme"):
+                writing.write.delay_on_commit([])
+                transaction.on_commit(partial(mail.send.enqueue, "ann"))
+            with synod.limit_key(None):
+                transaction.on_commit(lambda: writing.write.delay([]))
+            writing.write.delay_on_commit([])
+        with transaction.atomic():
+            with synod.limit_key("globex"):
+                writing.write.delay_on_commit([])
+            writing.write.delay_on_commit([])
+        keys = [job.spec.get("limit_key") for job in self.jobs.list(oldest_first=True)]
+        self.assertEqual(keys, ["acme", "acme", None, "outer", "globex", None])
 
     def test_a_large_payload_is_refused_before_the_commit_unless_the_cluster_has_a_value_store(self) -> None:
         refusal = synod.ConflictError("set --value-store", reason="NO_VALUE_STORE")

@@ -37,6 +37,8 @@ class Command(BaseCommand):
         add_flags(parser, _variables())
 
     def handle(self, *args: Any, **parsed: Any) -> None:
+        if parsed.get("inherit_limit_key") is None:
+            parsed["inherit_limit_key"] = _settings.read().get("INHERIT_LIMIT_KEY")
         options = options_of({**parsed, "modules": ["synod.django._worker"]}, self._parser)
         if not settings.SETTINGS_MODULE:
             raise CommandError("The worker's processes need a settings module: set DJANGO_SETTINGS_MODULE.")

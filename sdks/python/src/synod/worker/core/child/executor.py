@@ -203,6 +203,7 @@ class Executor:
         )
         context._create_journal = partial(self._create_journal, run)
         context._has_value_store = run.inline_result_max_bytes > 0
+        context._inherit_limit_key = self._process.inherit_limit_key
         if run.secret_payload:
             context._secret_mask = SecretMask(run.payload)
         if run.journal:
@@ -286,6 +287,7 @@ class Executor:
         if self._link.is_inherited:
             self._exit_fork(call, error)
         key, context = call.run.key, call.context
+        context._has_attempt_ended = True
         is_stopped = context.cancel_reason is not None
         if context._journal is not None:
             # Middleware may have published a value without calling the handler.

@@ -57,6 +57,7 @@ def main(
     loop = asyncio.new_event_loop()
     asyncio.set_event_loop(loop)
     process = Process(link, shared, Output(link, is_shared=is_shared), loop, is_shared)
+    process.inherit_limit_key = load.inherit_limit_key
     safeguards = create_safeguards(process, load.disabled_safeguards)
     application = _start_application(load_application, load, process, stops)
     _run_start_hooks(process)

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 from synod._journal.entries import Answer, CallWrite
 from synod._value_limits import payload_size_problem
-from synod.client._encode import encode
+from synod.client._encode import encode_job
 from synod.client._large_payloads import PayloadRefs
 from synod.client._surplus_payloads import detach_surplus
 from synod.worker.core.child.spec import encode_spec
@@ -20,7 +20,7 @@ class OutgoingCall:
         self.name = str.__str__(write.name)
         self._write = write
         self._has_store = has_store
-        self._specs = [encode("JobSpec", job) for job in write.jobs]
+        self._specs = [encode_job(job, write.default_limit_key) for job in write.jobs]
         self._refs = PayloadRefs()
 
     def encode(self) -> tuple[bytes, Mapping[bytes, str]]:

@@ -62,6 +62,8 @@ class Process:
     """Whether `loop` may have tasks or timers, so that it must run between attempts too."""
     keeps_context: bool = False
     """Whether the context variables that a `def` handler sets stay for the later attempts of its thread."""
+    inherit_limit_key: bool | None = None
+    """The worker's option. None leaves each kind of sender its default."""
     on_signalled: Callable[[Signalled], None] | None = None
 
     @property
