@@ -12,7 +12,7 @@ const READ =
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue QueueKey Schedule TriggerScheduleResponse Worker RecordedOutcome
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ResetTimeResponse ShowPlacementResponse SimulatePlacementResponse
   GetDependentsResponse ListScheduleDaysResponse BackfillPlan GetCallerResponse GetAccessReportResponse SignalJobResponse SendMessageResponse AuditRecord PlanDefinitionsResponse
-  SsoProvider SignInProvider BeginSignInResponse FinishSignInResponse RevokeSessionsResponse`.split(/\s+/);
+  SsoProvider SignInProvider BeginSignInResponse FinishSignInResponse RevokeSessionsResponse Limit`.split(/\s+/);
 
 /**
  * The protobuf messages for which an encoding function is generated. Messages nested in these are included
@@ -21,7 +21,8 @@ const READ =
 const WRITTEN = `JobFilter CountJobsRequest GetJobLinesRequest
   JobSpec ListJobsRequest ShowPlacementRequest SimulatePlacementRequest SetWorkerSchedulingRequest SetScheduleRequest
   TriggerScheduleRequest BackfillScheduleRequest PreviewScheduleRequest SetQueueRequest Job AttemptReport Worker Queue Schedule Node
-  CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken SetSsoRequest QueueKey SetQueueKeyRequest`.split(
+  CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken SetSsoRequest QueueKey SetQueueKeyRequest
+  Limit SetLimitRequest SetLimitKeyRequest`.split(
   /\s+/,
 );
 

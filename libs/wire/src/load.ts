@@ -10,6 +10,7 @@ import type { ProtoGrpcType as ClusterTypes } from './generated/cluster_service.
 import type { ProtoGrpcType as DefinitionTypes } from './generated/definition_service.js';
 import type { ProtoGrpcType as ErrorDetailTypes } from './generated/error_details.js';
 import type { ProtoGrpcType as JobTypes } from './generated/job_service.js';
+import type { ProtoGrpcType as LimitTypes } from './generated/limit_service.js';
 import type { ProtoGrpcType as NotificationTypes } from './generated/notification_service.js';
 import type { ProtoGrpcType as PlacementTypes } from './generated/placement_service.js';
 import type { ProtoGrpcType as PaxosTypes } from './generated/paxos_service.js';
@@ -29,6 +30,7 @@ type SynodTypes = JobTypes['synod']['v1'] &
   BundleTypes['synod']['v1'] &
   ValueTypes['synod']['v1'] &
   DefinitionTypes['synod']['v1'] &
+  LimitTypes['synod']['v1'] &
   NotificationTypes['synod']['v1'] &
   PaxosTypes['synod']['v1'] &
   PlacementTypes['synod']['v1'] &

@@ -1634,9 +1634,11 @@ export interface Queue {
   readonly readyByPriority: Readonly<Record<string, number>>;
   /** When the present window of a rate with fixed windows ends, in Unix milliseconds. Unset if no window is open. */
   readonly windowEndMs: number | undefined;
+  /** The named limits that the queue is in (see LimitService), sorted by name. */
+  readonly limits: readonly string[];
 }
 
-/** One limit key of a queue, with its settings and its jobs. */
+/** One limit key of a queue or of a named limit, with its settings and its jobs. */
 export interface QueueKey {
   readonly limitKey: string;
   readonly limits: KeyLimits;
@@ -1655,10 +1657,20 @@ export interface QueueKey {
   readonly nextJobWaitMs: number | undefined;
   /**
    * What keeps more of the key's jobs from starting: `keyPaused`, `keyFull`, `keyRateLimited`, `queuePaused`,
-   * `queueReindexing`, `queueFull`, `rateLimited` or `clusterFrozen`. Unset if no job is ready, or if the next
-   * job only waits for a worker.
+   * `queueReindexing`, `queueFull`, `rateLimited`, `limitPaused`, `limitFull`, `limitRateLimited` or
+   * `clusterFrozen`. Unset if no job is ready, or if the next job only waits for a worker.
    */
   readonly blockedBy: string | undefined;
+  /** The named limit that `blockedBy` comes from. Unset if it comes from a queue or the cluster. */
+  readonly blockingLimit: string | undefined;
+  /** For a key of a named limit, its ready and running jobs in each queue that has any. */
+  readonly queues: readonly {
+    readonly queue: string;
+    /** The number of jobs in the state `ready`. */
+    readonly ready: number;
+    /** The number of jobs with an active attempt. */
+    readonly running: number;
+  }[];
 }
 
 /**

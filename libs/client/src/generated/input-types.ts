@@ -783,11 +783,11 @@ export interface KeepRule {
   readonly maxAgeMs?: number;
 }
 
-/** The limits of one limit key. Where a limit is unset, the queue's limit for each key applies. */
+/** The limits of one limit key. Where a limit is unset, that for each key of the queue or named limit applies. */
 export interface KeyLimits {
-  /** The maximum number of concurrent attempts, from 1 to 10,000. It replaces the queue's `maxRunningPerKey`. */
+  /** The maximum number of concurrent attempts, from 1 to 10,000. It replaces `maxRunningPerKey`. */
   readonly maxRunning?: number | undefined;
-  /** A rate limit that replaces the queue's `ratePerKey`. */
+  /** A rate limit that replaces `ratePerKey`. */
   readonly rate?: RateLimit | undefined;
 }
 

@@ -91,6 +91,10 @@ import type {
   WireKeyLimits,
   WireKeyLimitsInput,
   WireKeyMove,
+  WireLimit,
+  WireLimitInput,
+  WireLimitSettings,
+  WireLimitSettingsInput,
   WireListAuditRequestInput,
   WireListJobsRequestInput,
   WireListScheduleDaysResponse,
@@ -134,6 +138,8 @@ import type {
   WireQueueInput,
   WireQueueKey,
   WireQueueKeyInput,
+  WireQueueLoad,
+  WireQueueLoadInput,
   WireQueueSettings,
   WireQueueSettingsInput,
   WireQuotaWait,
@@ -167,6 +173,8 @@ import type {
   WireScheduleTime,
   WireSendMessageResponse,
   WireSetAccessRequestInput,
+  WireSetLimitKeyRequestInput,
+  WireSetLimitRequestInput,
   WireSetQueueKeyRequestInput,
   WireSetQueueRequestInput,
   WireSetScheduleRequestInput,
@@ -1953,6 +1961,7 @@ export interface ReadQueue {
   readonly readyWithPriority: number | undefined;
   readonly readyByPriority: Readonly<Record<string, number>>;
   readonly windowEndMs: number | undefined;
+  readonly limits: readonly (string)[];
 }
 
 export function readQueue(wire: WireQueue): ReadQueue {
@@ -1981,6 +1990,7 @@ export function readQueue(wire: WireQueue): ReadQueue {
     readyWithPriority: wire.readyWithPriority,
     readyByPriority: wire.readyByPriority,
     windowEndMs: wire.windowEndMs === undefined ? undefined : Number(wire.windowEndMs),
+    limits: wire.limits,
   };
 }
 
@@ -2049,6 +2059,8 @@ export interface ReadQueueKey {
   readonly running: number;
   readonly nextJobWaitMs: number | undefined;
   readonly blockedBy: string | undefined;
+  readonly blockingLimit: string | undefined;
+  readonly queues: readonly (ReadQueueLoad)[];
 }
 
 export function readQueueKey(wire: WireQueueKey): ReadQueueKey {
@@ -2063,6 +2075,8 @@ export function readQueueKey(wire: WireQueueKey): ReadQueueKey {
     running: wire.running,
     nextJobWaitMs: wire.nextJobWaitMs === undefined ? undefined : Number(wire.nextJobWaitMs),
     blockedBy: wire.blockedBy,
+    blockingLimit: wire.blockingLimit,
+    queues: wire.queues.map(readQueueLoad),
   };
 }
 
@@ -2076,6 +2090,20 @@ export function readKeyLimits(wire: WireKeyLimits): ReadKeyLimits {
   if (wire.maxRunning !== undefined) read.maxRunning = wire.maxRunning;
   if (wire.rate) read.rate = readRateLimit(wire.rate);
   return read;
+}
+
+export interface ReadQueueLoad {
+  readonly queue: string;
+  readonly ready: number;
+  readonly running: number;
+}
+
+export function readQueueLoad(wire: WireQueueLoad): ReadQueueLoad {
+  return {
+    queue: wire.queue,
+    ready: wire.ready,
+    running: wire.running,
+  };
 }
 
 export interface ReadSchedule {
@@ -3196,6 +3224,7 @@ export interface ReadDefinition {
   readonly queue: ReadQueueSettings | undefined;
   readonly workdays: ReadWorkdaysSpec | undefined;
   readonly notification: ReadNotificationSpec | undefined;
+  readonly limit: ReadLimitSettings | undefined;
   readonly set: string;
   readonly paused: boolean;
   readonly file: string;
@@ -3208,6 +3237,7 @@ export function readDefinition(wire: WireDefinition): ReadDefinition {
     queue: wire.queue ? readQueueSettings(wire.queue) : undefined,
     workdays: wire.workdays ? readWorkdaysSpec(wire.workdays) : undefined,
     notification: wire.notification ? readNotificationSpec(wire.notification) : undefined,
+    limit: wire.limit ? readLimitSettings(wire.limit) : undefined,
     set: wire.set,
     paused: wire.paused,
     file: wire.file,
@@ -3225,6 +3255,24 @@ export function readWorkdaysSpec(wire: WireWorkdaysSpec): ReadWorkdaysSpec {
     weekdays: wire.weekdays,
     except: wire.except,
     also: wire.also,
+  };
+}
+
+export interface ReadLimitSettings {
+  readonly queues: readonly (string)[];
+  readonly maxRunning: number;
+  readonly maxRunningPerKey: number;
+  readonly rate: ReadRateLimit | undefined;
+  readonly ratePerKey: ReadRateLimit | undefined;
+}
+
+export function readLimitSettings(wire: WireLimitSettings): ReadLimitSettings {
+  return {
+    queues: wire.queues,
+    maxRunning: wire.maxRunning,
+    maxRunningPerKey: wire.maxRunningPerKey,
+    rate: wire.rate ? readRateLimit(wire.rate) : undefined,
+    ratePerKey: wire.ratePerKey ? readRateLimit(wire.ratePerKey) : undefined,
   };
 }
 
@@ -3338,6 +3386,38 @@ export function readRevokeSessionsResponse(wire: WireRevokeSessionsResponse): Re
   return {
     endedSessions: wire.endedSessions,
     createdTokens: wire.createdTokens.map(readAccessToken),
+  };
+}
+
+export interface ReadLimit {
+  readonly name: string;
+  readonly settings: ReadLimitSettings | undefined;
+  readonly paused: boolean;
+  readonly pauseReason: string;
+  readonly pausedUntilMs: number | undefined;
+  readonly revision: number;
+  readonly ready: number;
+  readonly running: number;
+  readonly tokens: number | undefined;
+  readonly nextTokenMs: number | undefined;
+  readonly configuredKeys: number;
+  readonly set: string | undefined;
+}
+
+export function readLimit(wire: WireLimit): ReadLimit {
+  return {
+    name: wire.name,
+    settings: wire.settings ? readLimitSettings(wire.settings) : undefined,
+    paused: wire.paused,
+    pauseReason: wire.pauseReason,
+    pausedUntilMs: wire.pausedUntilMs === undefined ? undefined : Number(wire.pausedUntilMs),
+    revision: Number(wire.revision),
+    ready: wire.ready,
+    running: wire.running,
+    tokens: wire.tokens,
+    nextTokenMs: wire.nextTokenMs === undefined ? undefined : Number(wire.nextTokenMs),
+    configuredKeys: wire.configuredKeys,
+    set: wire.set,
   };
 }
 
@@ -5088,6 +5168,7 @@ export interface GivenQueue {
   readonly readyWithPriority?: number | undefined;
   readonly readyByPriority?: Readonly<Record<string, number>> | undefined;
   readonly windowEndMs?: number | string | undefined;
+  readonly limits?: readonly (string)[] | undefined;
 }
 
 export function writeQueue(given: GivenQueue): WireQueueInput {
@@ -5116,6 +5197,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     readyWithPriority: given.readyWithPriority,
     readyByPriority: given.readyByPriority,
     windowEndMs: given.windowEndMs,
+    limits: given.limits,
   };
 }
 
@@ -5457,6 +5539,8 @@ export interface GivenQueueKey {
   readonly running?: number | undefined;
   readonly nextJobWaitMs?: number | string | undefined;
   readonly blockedBy?: string | undefined;
+  readonly blockingLimit?: string | undefined;
+  readonly queues?: readonly (GivenQueueLoad)[] | undefined;
 }
 
 export function writeQueueKey(given: GivenQueueKey): WireQueueKeyInput {
@@ -5471,6 +5555,8 @@ export function writeQueueKey(given: GivenQueueKey): WireQueueKeyInput {
     running: given.running,
     nextJobWaitMs: given.nextJobWaitMs,
     blockedBy: given.blockedBy,
+    blockingLimit: given.blockingLimit,
+    queues: given.queues?.map(writeQueueLoad),
   };
 }
 
@@ -5488,6 +5574,21 @@ export function writeKeyLimits(given: GivenKeyLimits): WireKeyLimitsInput {
 }
 
 /** The input from which this message is written. */
+export interface GivenQueueLoad {
+  readonly queue?: string | undefined;
+  readonly ready?: number | undefined;
+  readonly running?: number | undefined;
+}
+
+export function writeQueueLoad(given: GivenQueueLoad): WireQueueLoadInput {
+  return {
+    queue: given.queue,
+    ready: given.ready,
+    running: given.running,
+  };
+}
+
+/** The input from which this message is written. */
 export interface GivenSetQueueKeyRequest {
   readonly queue?: string | undefined;
   readonly limitKey?: string | undefined;
@@ -5498,6 +5599,90 @@ export interface GivenSetQueueKeyRequest {
 export function writeSetQueueKeyRequest(given: GivenSetQueueKeyRequest): WireSetQueueKeyRequestInput {
   return {
     queue: given.queue,
+    limitKey: given.limitKey,
+    limits: given.limits && writeKeyLimits(given.limits),
+    ifRevision: given.ifRevision,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenLimit {
+  readonly name?: string | undefined;
+  readonly settings?: GivenLimitSettings | null | undefined;
+  readonly paused?: boolean | undefined;
+  readonly pauseReason?: string | undefined;
+  readonly pausedUntilMs?: number | string | undefined;
+  readonly revision?: number | string | undefined;
+  readonly ready?: number | undefined;
+  readonly running?: number | undefined;
+  readonly tokens?: number | undefined;
+  readonly nextTokenMs?: number | string | undefined;
+  readonly configuredKeys?: number | undefined;
+  readonly set?: string | undefined;
+}
+
+export function writeLimit(given: GivenLimit): WireLimitInput {
+  return {
+    name: given.name,
+    settings: given.settings && writeLimitSettings(given.settings),
+    paused: given.paused,
+    pauseReason: given.pauseReason,
+    pausedUntilMs: given.pausedUntilMs,
+    revision: given.revision,
+    ready: given.ready,
+    running: given.running,
+    tokens: given.tokens,
+    nextTokenMs: given.nextTokenMs,
+    configuredKeys: given.configuredKeys,
+    set: given.set,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenLimitSettings {
+  readonly queues?: readonly (string)[] | undefined;
+  readonly maxRunning?: number | undefined;
+  readonly maxRunningPerKey?: number | undefined;
+  readonly rate?: GivenRateLimit | null | undefined;
+  readonly ratePerKey?: GivenRateLimit | null | undefined;
+}
+
+export function writeLimitSettings(given: GivenLimitSettings): WireLimitSettingsInput {
+  return {
+    queues: given.queues,
+    maxRunning: given.maxRunning,
+    maxRunningPerKey: given.maxRunningPerKey,
+    rate: given.rate && writeRateLimit(given.rate),
+    ratePerKey: given.ratePerKey && writeRateLimit(given.ratePerKey),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenSetLimitRequest {
+  readonly name?: string | undefined;
+  readonly settings?: GivenLimitSettings | null | undefined;
+  readonly ifRevision?: number | string | undefined;
+}
+
+export function writeSetLimitRequest(given: GivenSetLimitRequest): WireSetLimitRequestInput {
+  return {
+    name: given.name,
+    settings: given.settings && writeLimitSettings(given.settings),
+    ifRevision: given.ifRevision,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenSetLimitKeyRequest {
+  readonly name?: string | undefined;
+  readonly limitKey?: string | undefined;
+  readonly limits?: GivenKeyLimits | null | undefined;
+  readonly ifRevision?: number | string | undefined;
+}
+
+export function writeSetLimitKeyRequest(given: GivenSetLimitKeyRequest): WireSetLimitKeyRequestInput {
+  return {
+    name: given.name,
     limitKey: given.limitKey,
     limits: given.limits && writeKeyLimits(given.limits),
     ifRevision: given.ifRevision,

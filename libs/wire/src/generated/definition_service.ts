@@ -21,6 +21,8 @@ import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v
 import type { Definition as _synod_v1_Definition, Definition__Output as _synod_v1_Definition__Output } from './synod/v1/Definition.js';
 import type { DefinitionChange as _synod_v1_DefinitionChange, DefinitionChange__Output as _synod_v1_DefinitionChange__Output } from './synod/v1/DefinitionChange.js';
 import type { DefinitionServiceClient as _synod_v1_DefinitionServiceClient, DefinitionServiceDefinition as _synod_v1_DefinitionServiceDefinition } from './synod/v1/DefinitionService.js';
+import type { DeleteLimitRequest as _synod_v1_DeleteLimitRequest, DeleteLimitRequest__Output as _synod_v1_DeleteLimitRequest__Output } from './synod/v1/DeleteLimitRequest.js';
+import type { DeleteLimitResponse as _synod_v1_DeleteLimitResponse, DeleteLimitResponse__Output as _synod_v1_DeleteLimitResponse__Output } from './synod/v1/DeleteLimitResponse.js';
 import type { DeleteNotificationRequest as _synod_v1_DeleteNotificationRequest, DeleteNotificationRequest__Output as _synod_v1_DeleteNotificationRequest__Output } from './synod/v1/DeleteNotificationRequest.js';
 import type { DeleteNotificationResponse as _synod_v1_DeleteNotificationResponse, DeleteNotificationResponse__Output as _synod_v1_DeleteNotificationResponse__Output } from './synod/v1/DeleteNotificationResponse.js';
 import type { DeleteScheduleRequest as _synod_v1_DeleteScheduleRequest, DeleteScheduleRequest__Output as _synod_v1_DeleteScheduleRequest__Output } from './synod/v1/DeleteScheduleRequest.js';
@@ -38,6 +40,10 @@ import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarReq
 import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from './synod/v1/GetCalendarResponse.js';
 import type { GetDependentsRequest as _synod_v1_GetDependentsRequest, GetDependentsRequest__Output as _synod_v1_GetDependentsRequest__Output } from './synod/v1/GetDependentsRequest.js';
 import type { GetDependentsResponse as _synod_v1_GetDependentsResponse, GetDependentsResponse__Output as _synod_v1_GetDependentsResponse__Output } from './synod/v1/GetDependentsResponse.js';
+import type { GetLimitKeyRequest as _synod_v1_GetLimitKeyRequest, GetLimitKeyRequest__Output as _synod_v1_GetLimitKeyRequest__Output } from './synod/v1/GetLimitKeyRequest.js';
+import type { GetLimitKeyResponse as _synod_v1_GetLimitKeyResponse, GetLimitKeyResponse__Output as _synod_v1_GetLimitKeyResponse__Output } from './synod/v1/GetLimitKeyResponse.js';
+import type { GetLimitRequest as _synod_v1_GetLimitRequest, GetLimitRequest__Output as _synod_v1_GetLimitRequest__Output } from './synod/v1/GetLimitRequest.js';
+import type { GetLimitResponse as _synod_v1_GetLimitResponse, GetLimitResponse__Output as _synod_v1_GetLimitResponse__Output } from './synod/v1/GetLimitResponse.js';
 import type { GetQueueKeyRequest as _synod_v1_GetQueueKeyRequest, GetQueueKeyRequest__Output as _synod_v1_GetQueueKeyRequest__Output } from './synod/v1/GetQueueKeyRequest.js';
 import type { GetQueueKeyResponse as _synod_v1_GetQueueKeyResponse, GetQueueKeyResponse__Output as _synod_v1_GetQueueKeyResponse__Output } from './synod/v1/GetQueueKeyResponse.js';
 import type { GetQueueRequest as _synod_v1_GetQueueRequest, GetQueueRequest__Output as _synod_v1_GetQueueRequest__Output } from './synod/v1/GetQueueRequest.js';
@@ -57,6 +63,7 @@ import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from 
 import type { JobFileDefinition as _synod_v1_JobFileDefinition, JobFileDefinition__Output as _synod_v1_JobFileDefinition__Output } from './synod/v1/JobFileDefinition.js';
 import type { JobFileProblem as _synod_v1_JobFileProblem, JobFileProblem__Output as _synod_v1_JobFileProblem__Output } from './synod/v1/JobFileProblem.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { JobsWithoutKey as _synod_v1_JobsWithoutKey, JobsWithoutKey__Output as _synod_v1_JobsWithoutKey__Output } from './synod/v1/JobsWithoutKey.js';
 import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from './synod/v1/Journal.js';
 import type { JournalEntry as _synod_v1_JournalEntry, JournalEntry__Output as _synod_v1_JournalEntry__Output } from './synod/v1/JournalEntry.js';
 import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from './synod/v1/JournalError.js';
@@ -64,6 +71,13 @@ import type { KeepPolicy as _synod_v1_KeepPolicy, KeepPolicy__Output as _synod_v
 import type { KeepRule as _synod_v1_KeepRule, KeepRule__Output as _synod_v1_KeepRule__Output } from './synod/v1/KeepRule.js';
 import type { KeyLimits as _synod_v1_KeyLimits, KeyLimits__Output as _synod_v1_KeyLimits__Output } from './synod/v1/KeyLimits.js';
 import type { KeyLoad as _synod_v1_KeyLoad, KeyLoad__Output as _synod_v1_KeyLoad__Output } from './synod/v1/KeyLoad.js';
+import type { Limit as _synod_v1_Limit, Limit__Output as _synod_v1_Limit__Output } from './synod/v1/Limit.js';
+import type { LimitServiceClient as _synod_v1_LimitServiceClient, LimitServiceDefinition as _synod_v1_LimitServiceDefinition } from './synod/v1/LimitService.js';
+import type { LimitSettings as _synod_v1_LimitSettings, LimitSettings__Output as _synod_v1_LimitSettings__Output } from './synod/v1/LimitSettings.js';
+import type { ListLimitKeysRequest as _synod_v1_ListLimitKeysRequest, ListLimitKeysRequest__Output as _synod_v1_ListLimitKeysRequest__Output } from './synod/v1/ListLimitKeysRequest.js';
+import type { ListLimitKeysResponse as _synod_v1_ListLimitKeysResponse, ListLimitKeysResponse__Output as _synod_v1_ListLimitKeysResponse__Output } from './synod/v1/ListLimitKeysResponse.js';
+import type { ListLimitsRequest as _synod_v1_ListLimitsRequest, ListLimitsRequest__Output as _synod_v1_ListLimitsRequest__Output } from './synod/v1/ListLimitsRequest.js';
+import type { ListLimitsResponse as _synod_v1_ListLimitsResponse, ListLimitsResponse__Output as _synod_v1_ListLimitsResponse__Output } from './synod/v1/ListLimitsResponse.js';
 import type { ListNotificationsRequest as _synod_v1_ListNotificationsRequest, ListNotificationsRequest__Output as _synod_v1_ListNotificationsRequest__Output } from './synod/v1/ListNotificationsRequest.js';
 import type { ListNotificationsResponse as _synod_v1_ListNotificationsResponse, ListNotificationsResponse__Output as _synod_v1_ListNotificationsResponse__Output } from './synod/v1/ListNotificationsResponse.js';
 import type { ListQueueKeysRequest as _synod_v1_ListQueueKeysRequest, ListQueueKeysRequest__Output as _synod_v1_ListQueueKeysRequest__Output } from './synod/v1/ListQueueKeysRequest.js';
@@ -89,6 +103,10 @@ import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Ou
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
+import type { PauseLimitKeyRequest as _synod_v1_PauseLimitKeyRequest, PauseLimitKeyRequest__Output as _synod_v1_PauseLimitKeyRequest__Output } from './synod/v1/PauseLimitKeyRequest.js';
+import type { PauseLimitKeyResponse as _synod_v1_PauseLimitKeyResponse, PauseLimitKeyResponse__Output as _synod_v1_PauseLimitKeyResponse__Output } from './synod/v1/PauseLimitKeyResponse.js';
+import type { PauseLimitRequest as _synod_v1_PauseLimitRequest, PauseLimitRequest__Output as _synod_v1_PauseLimitRequest__Output } from './synod/v1/PauseLimitRequest.js';
+import type { PauseLimitResponse as _synod_v1_PauseLimitResponse, PauseLimitResponse__Output as _synod_v1_PauseLimitResponse__Output } from './synod/v1/PauseLimitResponse.js';
 import type { PauseQueueKeyRequest as _synod_v1_PauseQueueKeyRequest, PauseQueueKeyRequest__Output as _synod_v1_PauseQueueKeyRequest__Output } from './synod/v1/PauseQueueKeyRequest.js';
 import type { PauseQueueKeyResponse as _synod_v1_PauseQueueKeyResponse, PauseQueueKeyResponse__Output as _synod_v1_PauseQueueKeyResponse__Output } from './synod/v1/PauseQueueKeyResponse.js';
 import type { PauseQueueRequest as _synod_v1_PauseQueueRequest, PauseQueueRequest__Output as _synod_v1_PauseQueueRequest__Output } from './synod/v1/PauseQueueRequest.js';
@@ -107,6 +125,7 @@ import type { PruneDefinitionResponse as _synod_v1_PruneDefinitionResponse, Prun
 import type { Published as _synod_v1_Published, Published__Output as _synod_v1_Published__Output } from './synod/v1/Published.js';
 import type { Queue as _synod_v1_Queue, Queue__Output as _synod_v1_Queue__Output } from './synod/v1/Queue.js';
 import type { QueueKey as _synod_v1_QueueKey, QueueKey__Output as _synod_v1_QueueKey__Output } from './synod/v1/QueueKey.js';
+import type { QueueLoad as _synod_v1_QueueLoad, QueueLoad__Output as _synod_v1_QueueLoad__Output } from './synod/v1/QueueLoad.js';
 import type { QueuePendingReason as _synod_v1_QueuePendingReason, QueuePendingReason__Output as _synod_v1_QueuePendingReason__Output } from './synod/v1/QueuePendingReason.js';
 import type { QueueServiceClient as _synod_v1_QueueServiceClient, QueueServiceDefinition as _synod_v1_QueueServiceDefinition } from './synod/v1/QueueService.js';
 import type { QueueSettings as _synod_v1_QueueSettings, QueueSettings__Output as _synod_v1_QueueSettings__Output } from './synod/v1/QueueSettings.js';
@@ -119,10 +138,18 @@ import type { RedriveQueueRequest as _synod_v1_RedriveQueueRequest, RedriveQueue
 import type { RedriveQueueResponse as _synod_v1_RedriveQueueResponse, RedriveQueueResponse__Output as _synod_v1_RedriveQueueResponse__Output } from './synod/v1/RedriveQueueResponse.js';
 import type { RefusedDelivery as _synod_v1_RefusedDelivery, RefusedDelivery__Output as _synod_v1_RefusedDelivery__Output } from './synod/v1/RefusedDelivery.js';
 import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
+import type { ResetLimitKeyRequest as _synod_v1_ResetLimitKeyRequest, ResetLimitKeyRequest__Output as _synod_v1_ResetLimitKeyRequest__Output } from './synod/v1/ResetLimitKeyRequest.js';
+import type { ResetLimitKeyResponse as _synod_v1_ResetLimitKeyResponse, ResetLimitKeyResponse__Output as _synod_v1_ResetLimitKeyResponse__Output } from './synod/v1/ResetLimitKeyResponse.js';
+import type { ResetLimitRequest as _synod_v1_ResetLimitRequest, ResetLimitRequest__Output as _synod_v1_ResetLimitRequest__Output } from './synod/v1/ResetLimitRequest.js';
+import type { ResetLimitResponse as _synod_v1_ResetLimitResponse, ResetLimitResponse__Output as _synod_v1_ResetLimitResponse__Output } from './synod/v1/ResetLimitResponse.js';
 import type { ResetQueueKeyRequest as _synod_v1_ResetQueueKeyRequest, ResetQueueKeyRequest__Output as _synod_v1_ResetQueueKeyRequest__Output } from './synod/v1/ResetQueueKeyRequest.js';
 import type { ResetQueueKeyResponse as _synod_v1_ResetQueueKeyResponse, ResetQueueKeyResponse__Output as _synod_v1_ResetQueueKeyResponse__Output } from './synod/v1/ResetQueueKeyResponse.js';
 import type { ResetQueueRequest as _synod_v1_ResetQueueRequest, ResetQueueRequest__Output as _synod_v1_ResetQueueRequest__Output } from './synod/v1/ResetQueueRequest.js';
 import type { ResetQueueResponse as _synod_v1_ResetQueueResponse, ResetQueueResponse__Output as _synod_v1_ResetQueueResponse__Output } from './synod/v1/ResetQueueResponse.js';
+import type { ResumeLimitKeyRequest as _synod_v1_ResumeLimitKeyRequest, ResumeLimitKeyRequest__Output as _synod_v1_ResumeLimitKeyRequest__Output } from './synod/v1/ResumeLimitKeyRequest.js';
+import type { ResumeLimitKeyResponse as _synod_v1_ResumeLimitKeyResponse, ResumeLimitKeyResponse__Output as _synod_v1_ResumeLimitKeyResponse__Output } from './synod/v1/ResumeLimitKeyResponse.js';
+import type { ResumeLimitRequest as _synod_v1_ResumeLimitRequest, ResumeLimitRequest__Output as _synod_v1_ResumeLimitRequest__Output } from './synod/v1/ResumeLimitRequest.js';
+import type { ResumeLimitResponse as _synod_v1_ResumeLimitResponse, ResumeLimitResponse__Output as _synod_v1_ResumeLimitResponse__Output } from './synod/v1/ResumeLimitResponse.js';
 import type { ResumeQueueKeyRequest as _synod_v1_ResumeQueueKeyRequest, ResumeQueueKeyRequest__Output as _synod_v1_ResumeQueueKeyRequest__Output } from './synod/v1/ResumeQueueKeyRequest.js';
 import type { ResumeQueueKeyResponse as _synod_v1_ResumeQueueKeyResponse, ResumeQueueKeyResponse__Output as _synod_v1_ResumeQueueKeyResponse__Output } from './synod/v1/ResumeQueueKeyResponse.js';
 import type { ResumeQueueRequest as _synod_v1_ResumeQueueRequest, ResumeQueueRequest__Output as _synod_v1_ResumeQueueRequest__Output } from './synod/v1/ResumeQueueRequest.js';
@@ -137,6 +164,10 @@ import type { ScheduleRun as _synod_v1_ScheduleRun, ScheduleRun__Output as _syno
 import type { ScheduleServiceClient as _synod_v1_ScheduleServiceClient, ScheduleServiceDefinition as _synod_v1_ScheduleServiceDefinition } from './synod/v1/ScheduleService.js';
 import type { ScheduleSpec as _synod_v1_ScheduleSpec, ScheduleSpec__Output as _synod_v1_ScheduleSpec__Output } from './synod/v1/ScheduleSpec.js';
 import type { ScheduleTime as _synod_v1_ScheduleTime, ScheduleTime__Output as _synod_v1_ScheduleTime__Output } from './synod/v1/ScheduleTime.js';
+import type { SetLimitKeyRequest as _synod_v1_SetLimitKeyRequest, SetLimitKeyRequest__Output as _synod_v1_SetLimitKeyRequest__Output } from './synod/v1/SetLimitKeyRequest.js';
+import type { SetLimitKeyResponse as _synod_v1_SetLimitKeyResponse, SetLimitKeyResponse__Output as _synod_v1_SetLimitKeyResponse__Output } from './synod/v1/SetLimitKeyResponse.js';
+import type { SetLimitRequest as _synod_v1_SetLimitRequest, SetLimitRequest__Output as _synod_v1_SetLimitRequest__Output } from './synod/v1/SetLimitRequest.js';
+import type { SetLimitResponse as _synod_v1_SetLimitResponse, SetLimitResponse__Output as _synod_v1_SetLimitResponse__Output } from './synod/v1/SetLimitResponse.js';
 import type { SetNotificationRequest as _synod_v1_SetNotificationRequest, SetNotificationRequest__Output as _synod_v1_SetNotificationRequest__Output } from './synod/v1/SetNotificationRequest.js';
 import type { SetNotificationResponse as _synod_v1_SetNotificationResponse, SetNotificationResponse__Output as _synod_v1_SetNotificationResponse__Output } from './synod/v1/SetNotificationResponse.js';
 import type { SetQueueKeyRequest as _synod_v1_SetQueueKeyRequest, SetQueueKeyRequest__Output as _synod_v1_SetQueueKeyRequest__Output } from './synod/v1/SetQueueKeyRequest.js';
@@ -204,6 +235,8 @@ export interface ProtoGrpcType {
       Definition: MessageTypeDefinition<_synod_v1_Definition, _synod_v1_Definition__Output>
       DefinitionChange: MessageTypeDefinition<_synod_v1_DefinitionChange, _synod_v1_DefinitionChange__Output>
       DefinitionService: SubtypeConstructor<typeof grpc.Client, _synod_v1_DefinitionServiceClient> & { service: _synod_v1_DefinitionServiceDefinition }
+      DeleteLimitRequest: MessageTypeDefinition<_synod_v1_DeleteLimitRequest, _synod_v1_DeleteLimitRequest__Output>
+      DeleteLimitResponse: MessageTypeDefinition<_synod_v1_DeleteLimitResponse, _synod_v1_DeleteLimitResponse__Output>
       DeleteNotificationRequest: MessageTypeDefinition<_synod_v1_DeleteNotificationRequest, _synod_v1_DeleteNotificationRequest__Output>
       DeleteNotificationResponse: MessageTypeDefinition<_synod_v1_DeleteNotificationResponse, _synod_v1_DeleteNotificationResponse__Output>
       DeleteScheduleRequest: MessageTypeDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleRequest__Output>
@@ -226,6 +259,10 @@ export interface ProtoGrpcType {
       GetCalendarResponse: MessageTypeDefinition<_synod_v1_GetCalendarResponse, _synod_v1_GetCalendarResponse__Output>
       GetDependentsRequest: MessageTypeDefinition<_synod_v1_GetDependentsRequest, _synod_v1_GetDependentsRequest__Output>
       GetDependentsResponse: MessageTypeDefinition<_synod_v1_GetDependentsResponse, _synod_v1_GetDependentsResponse__Output>
+      GetLimitKeyRequest: MessageTypeDefinition<_synod_v1_GetLimitKeyRequest, _synod_v1_GetLimitKeyRequest__Output>
+      GetLimitKeyResponse: MessageTypeDefinition<_synod_v1_GetLimitKeyResponse, _synod_v1_GetLimitKeyResponse__Output>
+      GetLimitRequest: MessageTypeDefinition<_synod_v1_GetLimitRequest, _synod_v1_GetLimitRequest__Output>
+      GetLimitResponse: MessageTypeDefinition<_synod_v1_GetLimitResponse, _synod_v1_GetLimitResponse__Output>
       GetQueueKeyRequest: MessageTypeDefinition<_synod_v1_GetQueueKeyRequest, _synod_v1_GetQueueKeyRequest__Output>
       GetQueueKeyResponse: MessageTypeDefinition<_synod_v1_GetQueueKeyResponse, _synod_v1_GetQueueKeyResponse__Output>
       GetQueueRequest: MessageTypeDefinition<_synod_v1_GetQueueRequest, _synod_v1_GetQueueRequest__Output>
@@ -246,6 +283,7 @@ export interface ProtoGrpcType {
       JobFileProblem: MessageTypeDefinition<_synod_v1_JobFileProblem, _synod_v1_JobFileProblem__Output>
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
+      JobsWithoutKey: MessageTypeDefinition<_synod_v1_JobsWithoutKey, _synod_v1_JobsWithoutKey__Output>
       Journal: MessageTypeDefinition<_synod_v1_Journal, _synod_v1_Journal__Output>
       JournalEntry: MessageTypeDefinition<_synod_v1_JournalEntry, _synod_v1_JournalEntry__Output>
       JournalEntryKind: EnumTypeDefinition
@@ -255,7 +293,14 @@ export interface ProtoGrpcType {
       KeepRule: MessageTypeDefinition<_synod_v1_KeepRule, _synod_v1_KeepRule__Output>
       KeyLimits: MessageTypeDefinition<_synod_v1_KeyLimits, _synod_v1_KeyLimits__Output>
       KeyLoad: MessageTypeDefinition<_synod_v1_KeyLoad, _synod_v1_KeyLoad__Output>
+      Limit: MessageTypeDefinition<_synod_v1_Limit, _synod_v1_Limit__Output>
+      LimitService: SubtypeConstructor<typeof grpc.Client, _synod_v1_LimitServiceClient> & { service: _synod_v1_LimitServiceDefinition }
+      LimitSettings: MessageTypeDefinition<_synod_v1_LimitSettings, _synod_v1_LimitSettings__Output>
       LimitsPolicy: EnumTypeDefinition
+      ListLimitKeysRequest: MessageTypeDefinition<_synod_v1_ListLimitKeysRequest, _synod_v1_ListLimitKeysRequest__Output>
+      ListLimitKeysResponse: MessageTypeDefinition<_synod_v1_ListLimitKeysResponse, _synod_v1_ListLimitKeysResponse__Output>
+      ListLimitsRequest: MessageTypeDefinition<_synod_v1_ListLimitsRequest, _synod_v1_ListLimitsRequest__Output>
+      ListLimitsResponse: MessageTypeDefinition<_synod_v1_ListLimitsResponse, _synod_v1_ListLimitsResponse__Output>
       ListNotificationsRequest: MessageTypeDefinition<_synod_v1_ListNotificationsRequest, _synod_v1_ListNotificationsRequest__Output>
       ListNotificationsResponse: MessageTypeDefinition<_synod_v1_ListNotificationsResponse, _synod_v1_ListNotificationsResponse__Output>
       ListQueueKeysRequest: MessageTypeDefinition<_synod_v1_ListQueueKeysRequest, _synod_v1_ListQueueKeysRequest__Output>
@@ -284,6 +329,10 @@ export interface ProtoGrpcType {
       PartState: EnumTypeDefinition
       Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
       PastTime: MessageTypeDefinition<_synod_v1_PastTime, _synod_v1_PastTime__Output>
+      PauseLimitKeyRequest: MessageTypeDefinition<_synod_v1_PauseLimitKeyRequest, _synod_v1_PauseLimitKeyRequest__Output>
+      PauseLimitKeyResponse: MessageTypeDefinition<_synod_v1_PauseLimitKeyResponse, _synod_v1_PauseLimitKeyResponse__Output>
+      PauseLimitRequest: MessageTypeDefinition<_synod_v1_PauseLimitRequest, _synod_v1_PauseLimitRequest__Output>
+      PauseLimitResponse: MessageTypeDefinition<_synod_v1_PauseLimitResponse, _synod_v1_PauseLimitResponse__Output>
       PauseQueueKeyRequest: MessageTypeDefinition<_synod_v1_PauseQueueKeyRequest, _synod_v1_PauseQueueKeyRequest__Output>
       PauseQueueKeyResponse: MessageTypeDefinition<_synod_v1_PauseQueueKeyResponse, _synod_v1_PauseQueueKeyResponse__Output>
       PauseQueueRequest: MessageTypeDefinition<_synod_v1_PauseQueueRequest, _synod_v1_PauseQueueRequest__Output>
@@ -304,6 +353,7 @@ export interface ProtoGrpcType {
       PullPolicy: EnumTypeDefinition
       Queue: MessageTypeDefinition<_synod_v1_Queue, _synod_v1_Queue__Output>
       QueueKey: MessageTypeDefinition<_synod_v1_QueueKey, _synod_v1_QueueKey__Output>
+      QueueLoad: MessageTypeDefinition<_synod_v1_QueueLoad, _synod_v1_QueueLoad__Output>
       QueuePendingReason: MessageTypeDefinition<_synod_v1_QueuePendingReason, _synod_v1_QueuePendingReason__Output>
       QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
       QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>
@@ -316,10 +366,18 @@ export interface ProtoGrpcType {
       RedriveQueueResponse: MessageTypeDefinition<_synod_v1_RedriveQueueResponse, _synod_v1_RedriveQueueResponse__Output>
       RefusedDelivery: MessageTypeDefinition<_synod_v1_RefusedDelivery, _synod_v1_RefusedDelivery__Output>
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
+      ResetLimitKeyRequest: MessageTypeDefinition<_synod_v1_ResetLimitKeyRequest, _synod_v1_ResetLimitKeyRequest__Output>
+      ResetLimitKeyResponse: MessageTypeDefinition<_synod_v1_ResetLimitKeyResponse, _synod_v1_ResetLimitKeyResponse__Output>
+      ResetLimitRequest: MessageTypeDefinition<_synod_v1_ResetLimitRequest, _synod_v1_ResetLimitRequest__Output>
+      ResetLimitResponse: MessageTypeDefinition<_synod_v1_ResetLimitResponse, _synod_v1_ResetLimitResponse__Output>
       ResetQueueKeyRequest: MessageTypeDefinition<_synod_v1_ResetQueueKeyRequest, _synod_v1_ResetQueueKeyRequest__Output>
       ResetQueueKeyResponse: MessageTypeDefinition<_synod_v1_ResetQueueKeyResponse, _synod_v1_ResetQueueKeyResponse__Output>
       ResetQueueRequest: MessageTypeDefinition<_synod_v1_ResetQueueRequest, _synod_v1_ResetQueueRequest__Output>
       ResetQueueResponse: MessageTypeDefinition<_synod_v1_ResetQueueResponse, _synod_v1_ResetQueueResponse__Output>
+      ResumeLimitKeyRequest: MessageTypeDefinition<_synod_v1_ResumeLimitKeyRequest, _synod_v1_ResumeLimitKeyRequest__Output>
+      ResumeLimitKeyResponse: MessageTypeDefinition<_synod_v1_ResumeLimitKeyResponse, _synod_v1_ResumeLimitKeyResponse__Output>
+      ResumeLimitRequest: MessageTypeDefinition<_synod_v1_ResumeLimitRequest, _synod_v1_ResumeLimitRequest__Output>
+      ResumeLimitResponse: MessageTypeDefinition<_synod_v1_ResumeLimitResponse, _synod_v1_ResumeLimitResponse__Output>
       ResumeQueueKeyRequest: MessageTypeDefinition<_synod_v1_ResumeQueueKeyRequest, _synod_v1_ResumeQueueKeyRequest__Output>
       ResumeQueueKeyResponse: MessageTypeDefinition<_synod_v1_ResumeQueueKeyResponse, _synod_v1_ResumeQueueKeyResponse__Output>
       ResumeQueueRequest: MessageTypeDefinition<_synod_v1_ResumeQueueRequest, _synod_v1_ResumeQueueRequest__Output>
@@ -334,6 +392,10 @@ export interface ProtoGrpcType {
       ScheduleService: SubtypeConstructor<typeof grpc.Client, _synod_v1_ScheduleServiceClient> & { service: _synod_v1_ScheduleServiceDefinition }
       ScheduleSpec: MessageTypeDefinition<_synod_v1_ScheduleSpec, _synod_v1_ScheduleSpec__Output>
       ScheduleTime: MessageTypeDefinition<_synod_v1_ScheduleTime, _synod_v1_ScheduleTime__Output>
+      SetLimitKeyRequest: MessageTypeDefinition<_synod_v1_SetLimitKeyRequest, _synod_v1_SetLimitKeyRequest__Output>
+      SetLimitKeyResponse: MessageTypeDefinition<_synod_v1_SetLimitKeyResponse, _synod_v1_SetLimitKeyResponse__Output>
+      SetLimitRequest: MessageTypeDefinition<_synod_v1_SetLimitRequest, _synod_v1_SetLimitRequest__Output>
+      SetLimitResponse: MessageTypeDefinition<_synod_v1_SetLimitResponse, _synod_v1_SetLimitResponse__Output>
       SetNotificationRequest: MessageTypeDefinition<_synod_v1_SetNotificationRequest, _synod_v1_SetNotificationRequest__Output>
       SetNotificationResponse: MessageTypeDefinition<_synod_v1_SetNotificationResponse, _synod_v1_SetNotificationResponse__Output>
       SetQueueKeyRequest: MessageTypeDefinition<_synod_v1_SetQueueKeyRequest, _synod_v1_SetQueueKeyRequest__Output>

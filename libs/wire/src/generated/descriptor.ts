@@ -1144,6 +1144,11 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "limits": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 400
                 }
               }
             },
@@ -1495,6 +1500,11 @@ const schema: unknown = {
                   "oneof": [
                     "blockedBy"
                   ]
+                },
+                "_blockingLimit": {
+                  "oneof": [
+                    "blockingLimit"
+                  ]
                 }
               },
               "fields": {
@@ -1546,6 +1556,46 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "blockingLimit": {
+                  "type": "string",
+                  "id": 11,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "queues": {
+                  "rule": "repeated",
+                  "type": "QueueLoad",
+                  "id": 12
+                }
+              }
+            },
+            "QueueLoad": {
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                },
+                "ready": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "running": {
+                  "type": "uint32",
+                  "id": 3
+                }
+              }
+            },
+            "JobsWithoutKey": {
+              "fields": {
+                "ready": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "running": {
+                  "type": "uint32",
+                  "id": 2
                 }
               }
             },
@@ -1562,6 +1612,10 @@ const schema: unknown = {
                 "pageToken": {
                   "type": "string",
                   "id": 3
+                },
+                "search": {
+                  "type": "string",
+                  "id": 4
                 }
               }
             },
@@ -1584,6 +1638,10 @@ const schema: unknown = {
                 "partial": {
                   "type": "bool",
                   "id": 4
+                },
+                "withoutKey": {
+                  "type": "JobsWithoutKey",
+                  "id": 5
                 }
               }
             },
@@ -11445,7 +11503,8 @@ const schema: unknown = {
                     "schedule",
                     "queue",
                     "workdays",
-                    "notification"
+                    "notification",
+                    "limit"
                   ]
                 }
               },
@@ -11469,6 +11528,10 @@ const schema: unknown = {
                 "notification": {
                   "type": "NotificationSpec",
                   "id": 5
+                },
+                "limit": {
+                  "type": "LimitSettings",
+                  "id": 9
                 },
                 "set": {
                   "type": "string",
@@ -11754,6 +11817,515 @@ const schema: unknown = {
                   "id": 3
                 }
               }
+            },
+            "LimitService": {
+              "methods": {
+                "ListLimits": {
+                  "requestType": "ListLimitsRequest",
+                  "responseType": "ListLimitsResponse"
+                },
+                "GetLimit": {
+                  "requestType": "GetLimitRequest",
+                  "responseType": "GetLimitResponse"
+                },
+                "SetLimit": {
+                  "requestType": "SetLimitRequest",
+                  "responseType": "SetLimitResponse"
+                },
+                "PauseLimit": {
+                  "requestType": "PauseLimitRequest",
+                  "responseType": "PauseLimitResponse"
+                },
+                "ResumeLimit": {
+                  "requestType": "ResumeLimitRequest",
+                  "responseType": "ResumeLimitResponse"
+                },
+                "ResetLimit": {
+                  "requestType": "ResetLimitRequest",
+                  "responseType": "ResetLimitResponse"
+                },
+                "DeleteLimit": {
+                  "requestType": "DeleteLimitRequest",
+                  "responseType": "DeleteLimitResponse"
+                },
+                "ListLimitKeys": {
+                  "requestType": "ListLimitKeysRequest",
+                  "responseType": "ListLimitKeysResponse"
+                },
+                "GetLimitKey": {
+                  "requestType": "GetLimitKeyRequest",
+                  "responseType": "GetLimitKeyResponse"
+                },
+                "SetLimitKey": {
+                  "requestType": "SetLimitKeyRequest",
+                  "responseType": "SetLimitKeyResponse"
+                },
+                "PauseLimitKey": {
+                  "requestType": "PauseLimitKeyRequest",
+                  "responseType": "PauseLimitKeyResponse"
+                },
+                "ResumeLimitKey": {
+                  "requestType": "ResumeLimitKeyRequest",
+                  "responseType": "ResumeLimitKeyResponse"
+                },
+                "ResetLimitKey": {
+                  "requestType": "ResetLimitKeyRequest",
+                  "responseType": "ResetLimitKeyResponse"
+                }
+              }
+            },
+            "LimitSettings": {
+              "fields": {
+                "queues": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "maxRunning": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "maxRunningPerKey": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "rate": {
+                  "type": "RateLimit",
+                  "id": 4
+                },
+                "ratePerKey": {
+                  "type": "RateLimit",
+                  "id": 5
+                }
+              }
+            },
+            "Limit": {
+              "oneofs": {
+                "_pausedUntilMs": {
+                  "oneof": [
+                    "pausedUntilMs"
+                  ]
+                },
+                "_tokens": {
+                  "oneof": [
+                    "tokens"
+                  ]
+                },
+                "_nextTokenMs": {
+                  "oneof": [
+                    "nextTokenMs"
+                  ]
+                },
+                "_set": {
+                  "oneof": [
+                    "set"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "settings": {
+                  "type": "LimitSettings",
+                  "id": 2
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "pauseReason": {
+                  "type": "string",
+                  "id": 4
+                },
+                "pausedUntilMs": {
+                  "type": "int64",
+                  "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "revision": {
+                  "type": "uint64",
+                  "id": 6
+                },
+                "ready": {
+                  "type": "uint32",
+                  "id": 7
+                },
+                "running": {
+                  "type": "uint32",
+                  "id": 8
+                },
+                "tokens": {
+                  "type": "uint32",
+                  "id": 9,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "nextTokenMs": {
+                  "type": "int64",
+                  "id": 10,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "configuredKeys": {
+                  "type": "uint32",
+                  "id": 11
+                },
+                "set": {
+                  "type": "string",
+                  "id": 12,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "ListLimitsRequest": {
+              "fields": {}
+            },
+            "ListLimitsResponse": {
+              "fields": {
+                "limits": {
+                  "rule": "repeated",
+                  "type": "Limit",
+                  "id": 1
+                }
+              }
+            },
+            "GetLimitRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "GetLimitResponse": {
+              "fields": {
+                "limit": {
+                  "type": "Limit",
+                  "id": 1
+                }
+              }
+            },
+            "SetLimitRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "settings": {
+                  "type": "LimitSettings",
+                  "id": 2
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "SetLimitResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "PauseLimitRequest": {
+              "oneofs": {
+                "_forMs": {
+                  "oneof": [
+                    "forMs"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 2
+                },
+                "forMs": {
+                  "type": "uint64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "PauseLimitResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "ResumeLimitRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "ResumeLimitResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "ResetLimitRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "ResetLimitResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "DeleteLimitRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "force": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "DeleteLimitResponse": {
+              "fields": {}
+            },
+            "ListLimitKeysRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 3
+                },
+                "search": {
+                  "type": "string",
+                  "id": 4
+                }
+              }
+            },
+            "ListLimitKeysResponse": {
+              "fields": {
+                "busiest": {
+                  "rule": "repeated",
+                  "type": "QueueKey",
+                  "id": 1
+                },
+                "configured": {
+                  "rule": "repeated",
+                  "type": "QueueKey",
+                  "id": 2
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 3
+                },
+                "partial": {
+                  "type": "bool",
+                  "id": 4
+                },
+                "withoutKey": {
+                  "type": "JobsWithoutKey",
+                  "id": 5
+                }
+              }
+            },
+            "GetLimitKeyRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "limitKey": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "GetLimitKeyResponse": {
+              "fields": {
+                "key": {
+                  "type": "QueueKey",
+                  "id": 1
+                },
+                "partial": {
+                  "type": "bool",
+                  "id": 2
+                }
+              }
+            },
+            "SetLimitKeyRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "limitKey": {
+                  "type": "string",
+                  "id": 2
+                },
+                "limits": {
+                  "type": "KeyLimits",
+                  "id": 3
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "SetLimitKeyResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "PauseLimitKeyRequest": {
+              "oneofs": {
+                "_forMs": {
+                  "oneof": [
+                    "forMs"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "limitKey": {
+                  "type": "string",
+                  "id": 2
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 3
+                },
+                "forMs": {
+                  "type": "uint64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "PauseLimitKeyResponse": {
+              "fields": {}
+            },
+            "ResumeLimitKeyRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "limitKey": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "ResumeLimitKeyResponse": {
+              "fields": {}
+            },
+            "ResetLimitKeyRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "limitKey": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "ResetLimitKeyResponse": {
+              "fields": {}
             },
             "NotificationService": {
               "methods": {

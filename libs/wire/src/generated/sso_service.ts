@@ -64,6 +64,7 @@ import type { InnerSignal as _synod_v1_InnerSignal, InnerSignal__Output as _syno
 import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output as _synod_v1_IntervalTiming__Output } from './synod/v1/IntervalTiming.js';
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { JobsWithoutKey as _synod_v1_JobsWithoutKey, JobsWithoutKey__Output as _synod_v1_JobsWithoutKey__Output } from './synod/v1/JobsWithoutKey.js';
 import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from './synod/v1/Journal.js';
 import type { JournalEntry as _synod_v1_JournalEntry, JournalEntry__Output as _synod_v1_JournalEntry__Output } from './synod/v1/JournalEntry.js';
 import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from './synod/v1/JournalError.js';
@@ -114,6 +115,7 @@ import type { PreviewScheduleResponse as _synod_v1_PreviewScheduleResponse, Prev
 import type { Published as _synod_v1_Published, Published__Output as _synod_v1_Published__Output } from './synod/v1/Published.js';
 import type { Queue as _synod_v1_Queue, Queue__Output as _synod_v1_Queue__Output } from './synod/v1/Queue.js';
 import type { QueueKey as _synod_v1_QueueKey, QueueKey__Output as _synod_v1_QueueKey__Output } from './synod/v1/QueueKey.js';
+import type { QueueLoad as _synod_v1_QueueLoad, QueueLoad__Output as _synod_v1_QueueLoad__Output } from './synod/v1/QueueLoad.js';
 import type { QueuePendingReason as _synod_v1_QueuePendingReason, QueuePendingReason__Output as _synod_v1_QueuePendingReason__Output } from './synod/v1/QueuePendingReason.js';
 import type { QueueServiceClient as _synod_v1_QueueServiceClient, QueueServiceDefinition as _synod_v1_QueueServiceDefinition } from './synod/v1/QueueService.js';
 import type { QueueSettings as _synod_v1_QueueSettings, QueueSettings__Output as _synod_v1_QueueSettings__Output } from './synod/v1/QueueSettings.js';
@@ -269,6 +271,7 @@ export interface ProtoGrpcType {
       Job: MessageTypeDefinition<_synod_v1_Job, _synod_v1_Job__Output>
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
+      JobsWithoutKey: MessageTypeDefinition<_synod_v1_JobsWithoutKey, _synod_v1_JobsWithoutKey__Output>
       Journal: MessageTypeDefinition<_synod_v1_Journal, _synod_v1_Journal__Output>
       JournalEntry: MessageTypeDefinition<_synod_v1_JournalEntry, _synod_v1_JournalEntry__Output>
       JournalEntryKind: EnumTypeDefinition
@@ -327,6 +330,7 @@ export interface ProtoGrpcType {
       PullPolicy: EnumTypeDefinition
       Queue: MessageTypeDefinition<_synod_v1_Queue, _synod_v1_Queue__Output>
       QueueKey: MessageTypeDefinition<_synod_v1_QueueKey, _synod_v1_QueueKey__Output>
+      QueueLoad: MessageTypeDefinition<_synod_v1_QueueLoad, _synod_v1_QueueLoad__Output>
       QueuePendingReason: MessageTypeDefinition<_synod_v1_QueuePendingReason, _synod_v1_QueuePendingReason__Output>
       QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
       QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>

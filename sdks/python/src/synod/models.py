@@ -1431,13 +1431,13 @@ class RateLimit(TypedDict, total=False):
 
 
 class KeyLimits(TypedDict, total=False):
-    """The limits of one limit key. Where a limit is unset, the queue's limit for each key applies."""
+    """The limits of one limit key. Where a limit is unset, that for each key of the queue or named limit
+    applies."""
 
     max_running: int
-    """The maximum number of concurrent attempts, from 1 to 10,000. It replaces the queue's
-    max_running_per_key."""
+    """The maximum number of concurrent attempts, from 1 to 10,000. It replaces max_running_per_key."""
     rate: RateLimit
-    """A rate limit that replaces the queue's rate_per_key."""
+    """A rate limit that replaces rate_per_key."""
 
 
 class ScheduleSpec(TypedDict, total=False):
@@ -1657,18 +1657,19 @@ class StatsOptions(TypedDict, total=False):
 
 
 class Definition(TypedDict, total=False):
-    """A named schedule, queue, set of working days or notification."""
+    """A named schedule, queue, limit, set of working days or notification."""
 
     name: str
     schedule: ScheduleSpec
     queue: QueueSettings
     workdays: WorkdaysSpec
     notification: NotificationSpec
+    limit: LimitSettings
     set: str
     """The set that the definition belongs to. In a request, empty leaves an existing definition in its set."""
     paused: bool
-    """If true, a schedule or queue starts paused when it is created. It has no effect on one that already
-    exists."""
+    """If true, a schedule, queue or limit starts paused when it is created. It has no effect on one that
+    already exists."""
     file: str
     """The file that holds the definition. Stored with a schedule and its jobs, for information only."""
 
@@ -1704,6 +1705,21 @@ class NotificationSpec(TypedDict, total=False):
     signing_key: str
     """The key that signs webhooks: `whsec_` followed by 24 to 64 bytes in base64. If empty, the
     notification keeps its current key. If it has no key yet, one is generated."""
+
+
+class LimitSettings(TypedDict, total=False):
+    """The queues of a named limit, and what their jobs may do together."""
+
+    queues: Sequence[str]
+    """From 1 to 32 queues. They need not exist yet. A queue can be in at most 4 named limits."""
+    max_running: int
+    """The maximum number of concurrent attempts. By default (0), there is no limit."""
+    max_running_per_key: int
+    """The maximum number of concurrent attempts among jobs with the same limit_key, at most 10,000. By
+    default (0), there is no limit."""
+    rate: RateLimit
+    rate_per_key: RateLimit
+    """A rate limit that applies to each limit_key separately. Jobs without a key are not limited."""
 
 
 class SecretUpdate(TypedDict, total=False):
@@ -2869,6 +2885,8 @@ class Queue:
     """The number of those jobs for each priority. Empty if they have more than 100 different priorities."""
     window_end: dt.datetime | None = None
     """When the present window of a rate with fixed windows ends. Unset if no window is open."""
+    limits: Sequence[str] = dataclasses.field(default_factory=list)
+    """The named limits that the queue is in (see LimitService), sorted by name."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -3667,7 +3685,7 @@ class DefinitionChange:
     """What applying or pruning one definition would do."""
 
     kind: str = ""
-    """`workdays`, `queue`, `notification` or `schedule`."""
+    """`workdays`, `queue`, `limit`, `notification` or `schedule`."""
     name: str = ""
     action: str = ""
     """`create`, `update`, `delete` or `none`. The action `adopt` leaves the definition as it is, and only
@@ -3813,7 +3831,7 @@ class NewSession:
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class QueueKey:
-    """One limit key of a queue, with its settings and its jobs."""
+    """One limit key of a queue or of a named limit, with its settings and its jobs."""
 
     limit_key: str = ""
     limits: KeyLimits = dataclasses.field(default_factory=lambda: KeyLimits())
@@ -3832,10 +3850,26 @@ class QueueKey:
     """How long the key's next job has been ready. Unset if no job is ready."""
     blocked_by: str | None = None
     """What keeps more of the key's jobs from starting: `keyPaused`, `keyFull`, `keyRateLimited`,
-    `queuePaused`, `queueReindexing`, `queueFull`, `rateLimited` or `clusterFrozen`. Unset if no job is
-    ready, or if the next job only waits for a worker."""
+    `queuePaused`, `queueReindexing`, `queueFull`, `rateLimited`, `limitPaused`, `limitFull`,
+    `limitRateLimited` or `clusterFrozen`. Unset if no job is ready, or if the next job only waits for a
+    worker."""
+    blocking_limit: str | None = None
+    """The named limit that `blocked_by` comes from. Unset if it comes from a queue or the cluster."""
+    queues: Sequence[QueueLoad] = dataclasses.field(default_factory=list)
+    """For a key of a named limit, its ready and running jobs in each queue that has any."""
     partial: bool = False
     """True if there were too many jobs to count. The counts may then cover only the newest jobs."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class QueueLoad:
+    """The jobs that one limit key has in one queue."""
+
+    queue: str = ""
+    ready: int = 0
+    """The number of jobs in the state READY."""
+    running: int = 0
+    """The number of jobs with an active attempt."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -3843,9 +3877,22 @@ class QueueKeys:
     """The limit keys of a queue. A key can be in both lists."""
 
     busiest: Sequence[QueueKey] = dataclasses.field(default_factory=list)
-    """The twenty keys with the most ready and running jobs, busiest first."""
+    """The twenty keys with the most ready and running jobs, busiest first. A key that equals `search` comes
+    before them."""
     configured: Sequence[QueueKey] = dataclasses.field(default_factory=list)
     """The keys that have limits of their own or are paused, sorted by key."""
     partial: bool = False
     """True if there were too many jobs to count. The counts may then cover only the newest 10,000 jobs in
     each state."""
+    without_key: JobsWithoutKey | None = None
+    """The jobs that have no limit key. No limit for each key applies to them."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class JobsWithoutKey:
+    """The jobs that have no limit key."""
+
+    ready: int = 0
+    """The number of jobs in the state READY."""
+    running: int = 0
+    """The number of jobs with an active attempt."""

@@ -553,6 +553,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "queue": Field("queue", "QueueSettings", has_presence=True),
         "workdays": Field("workdays", "WorkdaysSpec", has_presence=True),
         "notification": Field("notification", "NotificationSpec", has_presence=True),
+        "limit": Field("limit", "LimitSettings", has_presence=True),
         "set": Field("set", "string"),
         "paused": Field("paused", "bool"),
         "file": Field("file", "string"),
@@ -569,6 +570,13 @@ FIELDS: dict[str, dict[str, Field]] = {
         "schedule": Field("schedule", "string"),
         "labels": Field("labels", "string", is_map=True),
         "signing_key": Field("signingKey", "string"),
+    },
+    "LimitSettings": {
+        "queues": Field("queues", "string", is_list=True),
+        "max_running": Field("maxRunning", "int32"),
+        "max_running_per_key": Field("maxRunningPerKey", "int32"),
+        "rate": Field("rate", "RateLimit", has_presence=True),
+        "rate_per_key": Field("ratePerKey", "RateLimit", has_presence=True),
     },
     "SecretUpdate": {
         "value": Field("value", "string", has_presence=True),
@@ -1052,6 +1060,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "ready_with_priority": Field("readyWithPriority", "int32", has_presence=True),
         "ready_by_priority": Field("readyByPriority", "int32", is_map=True),
         "window_end": Field("windowEndMs", "time", has_presence=True),
+        "limits": Field("limits", "string", is_list=True),
     },
     "RedriveResult": {
         "redriven": Field("redriven", "int32"),
@@ -1482,11 +1491,23 @@ FIELDS: dict[str, dict[str, Field]] = {
         "running": Field("running", "int32"),
         "next_job_wait": Field("nextJobWaitMs", "duration", has_presence=True),
         "blocked_by": Field("blockedBy", "string", has_presence=True),
+        "blocking_limit": Field("blockingLimit", "string", has_presence=True),
+        "queues": Field("queues", "QueueLoad", is_list=True),
         "partial": Field("partial", "bool"),
+    },
+    "QueueLoad": {
+        "queue": Field("queue", "string"),
+        "ready": Field("ready", "int32"),
+        "running": Field("running", "int32"),
     },
     "QueueKeys": {
         "busiest": Field("busiest", "QueueKey", is_list=True),
         "configured": Field("configured", "QueueKey", is_list=True),
         "partial": Field("partial", "bool"),
+        "without_key": Field("withoutKey", "JobsWithoutKey", has_presence=True),
+    },
+    "JobsWithoutKey": {
+        "ready": Field("ready", "int32"),
+        "running": Field("running", "int32"),
     },
 }

@@ -4,6 +4,7 @@ import type { ScheduleSpec as _synod_v1_ScheduleSpec, ScheduleSpec__Output as _s
 import type { QueueSettings as _synod_v1_QueueSettings, QueueSettings__Output as _synod_v1_QueueSettings__Output } from '../../synod/v1/QueueSettings.js';
 import type { WorkdaysSpec as _synod_v1_WorkdaysSpec, WorkdaysSpec__Output as _synod_v1_WorkdaysSpec__Output } from '../../synod/v1/WorkdaysSpec.js';
 import type { NotificationSpec as _synod_v1_NotificationSpec, NotificationSpec__Output as _synod_v1_NotificationSpec__Output } from '../../synod/v1/NotificationSpec.js';
+import type { LimitSettings as _synod_v1_LimitSettings, LimitSettings__Output as _synod_v1_LimitSettings__Output } from '../../synod/v1/LimitSettings.js';
 
 export interface Definition {
   'name'?: (string) | undefined;
@@ -14,7 +15,8 @@ export interface Definition {
   'set'?: (string) | undefined;
   'paused'?: (boolean) | undefined;
   'file'?: (string) | undefined;
-  'spec'?: "schedule"|"queue"|"workdays"|"notification" | undefined;
+  'limit'?: (_synod_v1_LimitSettings | null) | undefined;
+  'spec'?: "schedule"|"queue"|"workdays"|"notification"|"limit" | undefined;
 }
 
 export interface Definition__Output {
@@ -26,5 +28,6 @@ export interface Definition__Output {
   'set': (string);
   'paused': (boolean);
   'file': (string);
-  'spec'?: "schedule"|"queue"|"workdays"|"notification";
+  'limit'?: (_synod_v1_LimitSettings__Output | null);
+  'spec'?: "schedule"|"queue"|"workdays"|"notification"|"limit";
 }

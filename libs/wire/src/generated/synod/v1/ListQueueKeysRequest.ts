@@ -5,10 +5,12 @@ export interface ListQueueKeysRequest {
   'queue'?: (string) | undefined;
   'pageSize'?: (number) | undefined;
   'pageToken'?: (string) | undefined;
+  'search'?: (string) | undefined;
 }
 
 export interface ListQueueKeysRequest__Output {
   'queue': (string);
   'pageSize': (number);
   'pageToken': (string);
+  'search': (string);
 }

@@ -28,6 +28,7 @@ export interface Queue {
   'readyWithPriority'?: (number) | undefined;
   'readyByPriority'?: ({[key: string]: number}) | undefined;
   'windowEndMs'?: (number | string | Long) | undefined;
+  'limits'?: readonly (string)[] | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
   '_oldestReadyMs'?: "oldestReadyMs" | undefined;
@@ -68,6 +69,7 @@ export interface Queue__Output {
   'readyWithPriority'?: (number);
   'readyByPriority': ({[key: string]: number});
   'windowEndMs'?: (string);
+  'limits': (string)[];
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
   '_oldestReadyMs'?: "oldestReadyMs";

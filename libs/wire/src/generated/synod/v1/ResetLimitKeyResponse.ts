@@ -1,0 +1,8 @@
+// Original file: synod/v1/limit_service.proto
+
+
+export interface ResetLimitKeyResponse {
+}
+
+export interface ResetLimitKeyResponse__Output {
+}
