@@ -40,6 +40,7 @@ const ORDER = [
   'features/bundles',
   'features/unique-jobs',
   'features/queues',
+  'features/limits',
   'features/signals',
   'features/durable-steps/outcomes',
   'features/durable-steps/signals',

@@ -22,9 +22,7 @@ const WRITTEN = `JobFilter CountJobsRequest GetJobLinesRequest
   JobSpec ListJobsRequest ShowPlacementRequest SimulatePlacementRequest SetWorkerSchedulingRequest SetScheduleRequest
   TriggerScheduleRequest BackfillScheduleRequest PreviewScheduleRequest SetQueueRequest Job AttemptReport Worker Queue Schedule Node
   CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken SetSsoRequest QueueKey SetQueueKeyRequest
-  Limit SetLimitRequest SetLimitKeyRequest`.split(
-  /\s+/,
-);
+  Limit SetLimitRequest SetLimitKeyRequest`.split(/\s+/);
 
 /**
  * Lists the messages whose unset fields are left out of the decoded object, which suits messages that users also write

@@ -1,5 +1,6 @@
 import { bytes, count, duration, WIRE } from './figures.mjs';
 
+const NAMED_LIMITS = 'libs/jobs/src/model/records/queues/limit.ts';
 const OPTIONS = 'libs/jobs/src/model/records/options.ts';
 const LOG = 'libs/contracts/src/limits.ts';
 const COMMANDS = 'apps/coordinator/src/kernel/commands';
@@ -125,8 +126,15 @@ export const JOBS = [
       ['Starts in a rate, and its burst', count(WIRE, 'RATE_TOKENS_MAX')],
       ['Period of a rate', duration(WIRE, 'RATE_PER_MAX_MS')],
       [
-        'Keys with their own limits or a pause, in the cluster. One queue may have four fifths of them.',
+        'Keys with their own limits or a pause, in the cluster. One queue or named limit may have four fifths of them.',
         count(OPTIONS, 'DEFAULT_JOBS_OPTIONS.maxKeySettings'),
+      ],
+      ['Named limits', count(NAMED_LIMITS, 'MAX_NAMED_LIMITS')],
+      ['Queues in a named limit', count(NAMED_LIMITS, 'MAX_QUEUES_PER_LIMIT')],
+      ['Named limits of one queue', count(NAMED_LIMITS, 'MAX_LIMITS_PER_QUEUE')],
+      [
+        'Ready jobs of one key that can be next to start, in each queue of a named limit',
+        count(NAMED_LIMITS, 'MAX_OFFERED_PER_KEY'),
       ],
       ["Characters in the reason for a key's pause", count(WIRE, 'KEY_PAUSE_REASON_MAX_CHARACTERS')],
       [

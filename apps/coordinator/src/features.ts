@@ -36,6 +36,7 @@ import type { NotifySettings } from './features/notifications/notify-options.js'
 import { peersFeature } from './features/peers/index.js';
 import { placementFeature } from './features/placement/index.js';
 import { podsFeature } from './features/pods/index.js';
+import { limitsFeature } from './features/limits/index.js';
 import { queuesFeature } from './features/queues/index.js';
 import { explainingViewOfCaller, schedulesFeature } from './features/schedules/index.js';
 import { Keyring, KEYS_COMPONENT, secretsFeature, secretsKeysFeature } from './features/secrets/index.js';
@@ -182,6 +183,7 @@ export function createFeatures(
     finishedJobs: taskStore.exports.history,
   });
   const queues = kernel.createFeature('queues', queuesFeature, { propose, workers: workers.exports });
+  const limits = kernel.createFeature('limits', limitsFeature, { propose });
   const bundles = kernel.createFeature('bundles', bundlesFeature, { propose, onThreadPool, settings: options.bundles });
   const values = kernel.createFeature('values', valuesFeature, {
     propose,
@@ -283,6 +285,7 @@ export function createFeatures(
     webhooks,
     schedules,
     queues,
+    limits,
     bundles,
     values,
     backlog,

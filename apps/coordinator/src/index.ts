@@ -37,6 +37,8 @@ export { jobRpcs } from './features/jobs/job-rpcs.js';
 export { Submissions } from './features/jobs/submissions.js';
 export { notificationRpcs } from './features/notifications/notification-rpcs.js';
 export { podChanges } from './features/pods/pod-changes.js';
+export { limitKeyRpcs } from './features/limits/limit-key-rpcs.js';
+export { limitRpcs } from './features/limits/limit-rpcs.js';
 export { queueKeyRpcs } from './features/queues/queue-key-rpcs.js';
 export { queueRpcs } from './features/queues/queue-rpcs.js';
 export { dayTimesField, frequencyOf } from './features/schedules/day-times.js';

@@ -18,6 +18,7 @@ const READER = [
   'downloadValue',
   ...names('getJobTimeline getTaskMap listStuckJobs'),
   ...names('listQueueKeys getQueueKey'),
+  ...names('listLimits getLimit listLimitKeys getLimitKey'),
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
   previewSchedule getQueue explainQueue listQueues showPlacement simulatePlacement
   planJobs countJobs getStats getJobLines getCalendar listNotifications planDefinitions`),
@@ -37,6 +38,8 @@ const OPERATOR = [
   getAccessReport listAudit setNotification deleteNotification testNotification redriveNotification`),
   ...names('setSecret deleteSecret'),
   ...names('setQueueKey pauseQueueKey resumeQueueKey resetQueueKey'),
+  ...names('setLimit pauseLimit resumeLimit resetLimit deleteLimit'),
+  ...names('setLimitKey pauseLimitKey resumeLimitKey resetLimitKey'),
 ];
 const WORKER = names('getCaller signOut checkFence session heartbeat pushLogs uploadAttemptValue downloadAttemptValue');
 const ADMIN = [

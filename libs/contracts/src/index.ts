@@ -190,6 +190,21 @@ export {
   resumeQueueKeyFromWire,
   setQueueKeyFromWire,
 } from './jobs/queue-keys.js';
+export type { KeyListing } from './jobs/queue-keys.js';
+export {
+  deleteLimitFromWire,
+  limitKeyFromWire,
+  limitNameFromWire,
+  limitToWire,
+  listLimitKeysFromWire,
+  pauseLimitFromWire,
+  pauseLimitKeyFromWire,
+  resetLimitFromWire,
+  resumeLimitFromWire,
+  resumeLimitKeyFromWire,
+  setLimitFromWire,
+  setLimitKeyFromWire,
+} from './jobs/named-limits.js';
 export {
   accessModeFromWire,
   accessModes,

@@ -218,14 +218,33 @@ export type { JobsOptions } from './model/records/options.js';
 export { MAX_REFILLING_KEYS } from './model/tables/queues/key-rates.js';
 export type { KeyLane, QueueUsage, SharingView, TurnPlace } from './model/tables/queues/sharing.js';
 export { NO_QUEUE_SETTINGS } from './model/records/queues/queue.js';
-export type { QueueRecord, QueueSettings, RateLimit } from './model/records/queues/queue.js';
+export type { QueueRecord, QueueSettings, RateLimit, SetupStatus } from './model/records/queues/queue.js';
 export { countAllowedFailures } from './model/records/workflows/allowed-failures.js';
 export { keptOutcomeOf } from './model/records/jobs/keep.js';
 export type { KeepPolicy, KeepRule, KeptOutcome } from './model/records/jobs/keep.js';
 export { MIN_RETENTION_MS, retainedAs, retainedUntilMs, retentionMs } from './model/records/queues/retention.js';
 export type { PauseQueueKey, ResetQueueKey, SetQueueKey } from './model/commands/queue-key-commands.js';
 export type { KeyLimits, QueueKeyRecord } from './model/records/queues/queue-key.js';
-export type { KeyLoad } from './model/tables/queues/key-loads.js';
+export type {
+  DeleteLimit,
+  PauseLimit,
+  PauseLimitKey,
+  ResetLimit,
+  ResetLimitKey,
+  SetLimit,
+  SetLimitKey,
+} from './model/commands/limit-commands.js';
+export {
+  MAX_LIMITS_PER_QUEUE,
+  MAX_NAMED_LIMITS,
+  MAX_OFFERED_PER_KEY,
+  MAX_QUEUES_PER_LIMIT,
+} from './model/records/queues/limit.js';
+export type { LimitRecord, LimitSettings } from './model/records/queues/limit.js';
+export type { LimitsView, SharedLimit } from './features/limits/limits-view.js';
+export type { KeySettingsView, StartBlock } from './features/queues/queue-keys-view.js';
+export { SHARDS as KEY_SHARDS } from './collections/sharded-map.js';
+export type { JobCounts, KeyLoad } from './model/tables/queues/key-loads.js';
 export type { QueueRetention } from './model/records/queues/retention.js';
 export { namedAncestorsOf } from './model/records/workflows/workflow.js';
 export { deletedJobOf, isCoveredBy } from './model/records/jobs/deletion.js';
@@ -350,7 +369,7 @@ export type {
 } from './model/records/cluster/notification.js';
 export { hasReachedMaxRuns, letsRunsOverlap, successOwedAfterMs } from './model/records/schedules/schedule.js';
 export { LONG_LIST_ITEMS } from './record-declarations/records.js';
-export { isPaused, rateOf } from './model/records/queues/queue.js';
+export { isPauseBlock, isPaused, rateOf } from './model/records/queues/queue.js';
 export { SECRET_COLUMN } from './record-declarations/cells.js';
 export {
   jobWithoutSecrets,

@@ -15,6 +15,7 @@ export function futureJobClass(spec: JobSpec, jobId: string): ReadyClass {
   const task: ReadyClass['task'] =
     spec.task.kind === 'handler' ? { kind: 'handler', handler: spec.task.handler } : { kind: spec.task.kind };
   const job: ReadyJob = { jobId, revision: 0, priority, placement, placementKey };
+  if (spec.limitKey !== undefined) Object.assign(job, { limitKey: spec.limitKey });
   if (spec.ownPlacement) Object.assign(job, { ownPlacement: true });
   return {
     classKey: `future ${JSON.stringify([queue, task, workerLabels, resources, constraints])}`,

@@ -1,9 +1,18 @@
 import { assert } from '@synod/base';
 import type { Ring, RingOptions } from '@synod/hashing';
 import { isSchedulable, placementOf, specToPlace, VALUES_LABEL, workerFits } from '@synod/jobs';
-import type { JobSpec, JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
+import type {
+  JobSpec,
+  JobsView,
+  LimitsView,
+  ProposedAssignment,
+  ReadyClass,
+  ReadyJob,
+  WorkerRecord,
+} from '@synod/jobs';
 import { futureJobClass, mayStartAtOnce } from './future-job.js';
 import { IsolationRound } from './isolation-round.js';
+import { hasRoomForKey, hasRoomInLimits, shareLimit } from './named-limits.js';
 import { ClassMerge } from './order/class-merge.js';
 import type { JobOrder } from './order/job-order.js';
 import { QueueMerge } from './order/queue-merge.js';
@@ -32,6 +41,7 @@ export type PlannerView = Pick<
       JobsView,
       | 'sharing'
       | 'handlersInTurn'
+      | 'limits'
       | 'prefetching'
       | 'workerHolds'
       | 'isolation'
@@ -152,6 +162,7 @@ export class Planner {
     const prefetching = new PrefetchRound(round, this.options.prefetch, holds, isolation);
     const unplaced: UnplacedJob[] = [];
     const { hasStoppedHandlers } = view;
+    const limits = view.limits?.isInUse() ? view.limits : undefined;
     let failedJobs = 0;
     while (plan.length < limit) {
       const { readyClass, job } = merge;
@@ -163,9 +174,13 @@ export class Planner {
         continue;
       }
       const lacksStore = VALUES_LABEL in readyClass.workerLabels && !isValueStoreAvailable(view);
-      if (lacksStore || !this.hasQueueRoom(view, readyClass.queue)) {
+      if (lacksStore || !this.hasQueueRoom(view, limits, readyClass.queue)) {
         if (lacksStore) prefetching.passOver(readyClass);
         merge.dropClass();
+        continue;
+      }
+      if (limits && !hasRoomForKey(limits, this.reservations, readyClass.queue, job.limitKey)) {
+        merge.advance();
         continue;
       }
       const maxNeighbours =
@@ -220,7 +235,7 @@ export class Planner {
   /**
    * Chooses a worker for a job that is about to be submitted (ADR 0069). Returns undefined if the job can neither
    * start at once nor be prefetched, if its policy isn't `leastLoaded`, or if it would compete with a ready job for its
-   * queue or that worker.
+   * queue, a named limit or that worker.
    *
    * The result has a made-up job id, and reserves capacity until the caller passes it to {@link settled}. If the state
    * machine has accepted it, also call {@link passTurn}.
@@ -230,11 +245,14 @@ export class Planner {
     eligible: (workerId: string) => boolean,
     spec: JobSpec,
   ): ProposedAssignment | undefined {
-    if (!mayStartAtOnce(spec) || !this.hasQueueRoom(view, spec.queue)) return undefined;
+    const limits = view.limits?.isInUse() ? view.limits : undefined;
+    if (!mayStartAtOnce(spec) || !this.hasQueueRoom(view, limits, spec.queue)) return undefined;
+    if (limits && !hasRoomForKey(limits, this.reservations, spec.queue, spec.limitKey)) return undefined;
     if (VALUES_LABEL in spec.workerLabels && !isValueStoreAvailable(view)) return undefined;
     if (placementOf(spec, view.queuePlacement(spec.queue)).policy !== 'leastLoaded') return undefined;
     const rivals = this.classesToPlan(view);
     if (rivals === undefined || rivals.some(({ queue }) => queue === spec.queue)) return undefined;
+    if (limits && rivals.some(({ queue }) => shareLimit(limits, spec.queue, queue))) return undefined;
 
     this.plannedSubmissions += 1;
     const needs = spec.cleanUpTimeoutMs === undefined ? spec : specToPlace({ spec });
@@ -350,11 +368,12 @@ export class Planner {
   }
 
   /**
-   * Whether the queue's limits allow one more job to start. Assignments that were proposed but aren't committed yet
-   * count towards the limits.
+   * Whether the queue's own limits and its named limits allow one more job to start. Assignments that were proposed but
+   * aren't committed yet count towards the limits.
    */
-  private hasQueueRoom(view: PlannerView, queue: string): boolean {
-    return this.reservations.ofQueue(queue) < view.queueRoom(queue);
+  private hasQueueRoom(view: PlannerView, limits: LimitsView | undefined, queue: string): boolean {
+    if (this.reservations.ofQueue(queue) >= view.queueRoom(queue)) return false;
+    return limits === undefined || hasRoomInLimits(limits, this.reservations, queue);
   }
 
   /** Proposes a worker with free capacity, if there is one that isn't `closed`. */
@@ -407,7 +426,7 @@ export class Planner {
         choice: { policy, ...this.pools.of(round, readyClass, closed).scores(round, workerIndex) },
       };
     }
-    this.reservations.add(proposed, queue, resources);
+    this.reservations.add(proposed, queue, resources, job.limitKey);
     this.queueLoads?.placed(queue, workerIndex);
     round.loads[workerIndex] = (round.loads[workerIndex] as number) + 1;
     this.tieBreakIndex = workerIndex + 1 === round.workers.length ? 0 : workerIndex + 1;

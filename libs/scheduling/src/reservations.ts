@@ -5,12 +5,14 @@ import { hasResources, withResources } from '@synod/jobs';
 interface Reserved {
   readonly proposed: ProposedAssignment;
   readonly queue: string;
+  readonly limitKey: string | undefined;
   readonly resources: Resources | undefined;
 }
 
 /**
  * Tracks the job assignments that have been proposed to the log but not yet committed or rejected. Each one reserves
- * its job, capacity on its worker, and a place within its queue's limits, so that these aren't given out twice.
+ * its job, capacity on its worker, and a place within the limits of its queue and key, so that these aren't given
+ * out twice.
  */
 export class Reservations {
   /** The suspects among the proposed jobs. `IsolationRound` adds them, and they are freed with their reservations. */
@@ -18,6 +20,8 @@ export class Reservations {
   private readonly byJob = new Map<JobId, Reserved>();
   private readonly byWorker = new Map<string, number>();
   private readonly byQueue = new Map<string, number>();
+  /** For each limit key, the counts by queue. */
+  private readonly byKey = new Map<string, Map<string, number>>();
   private readonly resources = new Map<string, Resources>();
   private readonly resourcesByQueue = new Map<string, Resources>();
 
@@ -33,12 +37,13 @@ export class Reservations {
     return this.byJob.has(jobId);
   }
 
-  add(proposed: ProposedAssignment, queue: string, resources?: Resources): void {
+  add(proposed: ProposedAssignment, queue: string, resources?: Resources, limitKey?: string): void {
     assert(!this.byJob.has(proposed.jobId), 'one proposal for a job at a time', () => proposed.jobId);
-    this.byJob.set(proposed.jobId, { proposed, queue, resources });
+    this.byJob.set(proposed.jobId, { proposed, queue, limitKey, resources });
     if (resources !== undefined) this.hold(proposed.workerId, queue, resources, 1);
     this.byWorker.set(proposed.workerId, (this.byWorker.get(proposed.workerId) ?? 0) + 1);
     if (!proposed.prefetch) this.byQueue.set(queue, (this.byQueue.get(queue) ?? 0) + 1);
+    if (limitKey !== undefined) this.countKey(limitKey, queue, 1);
   }
 
   /**
@@ -49,13 +54,22 @@ export class Reservations {
   free(settled: ProposedAssignment): void {
     const reserved = this.byJob.get(settled.jobId);
     if (reserved === undefined) return;
-    const { proposed, queue } = reserved;
+    const { proposed, queue, limitKey } = reserved;
     if (proposed.jobRevision !== settled.jobRevision || proposed.workerId !== settled.workerId) return;
     this.byJob.delete(settled.jobId);
     this.suspects.delete(settled.jobId);
     lower(this.byWorker, settled.workerId);
     if (!proposed.prefetch) lower(this.byQueue, queue);
     if (reserved.resources !== undefined) this.hold(settled.workerId, queue, reserved.resources, -1);
+    if (limitKey !== undefined) this.countKey(limitKey, queue, -1);
+  }
+
+  private countKey(limitKey: string, queue: string, sign: 1 | -1): void {
+    const byQueue = this.byKey.get(limitKey) ?? new Map<string, number>();
+    if (sign > 0) byQueue.set(queue, (byQueue.get(queue) ?? 0) + 1);
+    else lower(byQueue, queue);
+    if (byQueue.size === 0) this.byKey.delete(limitKey);
+    else this.byKey.set(limitKey, byQueue);
   }
 
   private hold(workerId: string, queue: string, change: Resources, sign: 1 | -1): void {
@@ -73,6 +87,17 @@ export class Reservations {
     return this.byQueue.get(queue) ?? 0;
   }
 
+  /** The same for several queues together. */
+  ofQueues(queues: readonly string[]): number {
+    return sumOf(this.byQueue, queues);
+  }
+
+  /** The number of proposed jobs that have this key, and are in one of these queues. */
+  ofKey(limitKey: string, queues: readonly string[]): number {
+    const byQueue = this.byKey.get(limitKey);
+    return byQueue === undefined ? 0 : sumOf(byQueue, queues);
+  }
+
   /** The resources that this queue's proposed assignments reserve. */
   resourcesOfQueue(queue: string): Resources | undefined {
     return this.resourcesByQueue.get(queue);
@@ -83,6 +108,7 @@ export class Reservations {
     this.suspects.clear();
     this.byWorker.clear();
     this.byQueue.clear();
+    this.byKey.clear();
     this.resources.clear();
     this.resourcesByQueue.clear();
   }
@@ -102,6 +128,10 @@ function addResources(totals: Map<string, Resources>, name: string, change: Reso
   const total = withResources(totals.get(name), change, sign);
   if (total === undefined) totals.delete(name);
   else totals.set(name, total);
+}
+
+function sumOf(counts: ReadonlyMap<string, number>, names: readonly string[]): number {
+  return names.reduce((sum, name) => sum + (counts.get(name) ?? 0), 0);
 }
 
 function lower(counts: Map<string, number>, name: string): void {

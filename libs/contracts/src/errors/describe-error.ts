@@ -7,6 +7,7 @@ import { describeBundleRefusal } from './describe-bundle-refusal.js';
 import { describeCapRefusal } from './describe-cap-refusal.js';
 import { describeDeletionRefusal } from './describe-deletion-refusal.js';
 import { describeKeyRefusal } from './describe-key-refusal.js';
+import { describeLimitRefusal } from './describe-limit-refusal.js';
 import { describeFullMailbox, describeUndeliverable } from './describe-message-refusal.js';
 import { describeRetryRefusal } from './describe-retry-refusal.js';
 import { describeSecretRefusal } from './describe-secret-refusal.js';
@@ -268,6 +269,12 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'keysHaveSettings':
     case 'tooManyKeySettings':
       return describeKeyRefusal(refusal);
+    case 'limitUnknown':
+    case 'tooManyLimits':
+    case 'queueInTooManyLimits':
+    case 'limitHasKeySettings':
+    case 'limitNotCovered':
+      return describeLimitRefusal(refusal);
     case 'tooManyQueues':
       return tooMany(
         'TOO_MANY_QUEUES',

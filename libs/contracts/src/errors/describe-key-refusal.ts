@@ -10,11 +10,13 @@ type KeyRefusal = Extract<
 /** Describes a refusal that concerns the limits and pauses of single limit keys. */
 export function describeKeyRefusal(refusal: KeyRefusal): StatusDescription {
   if (refusal.code === 'tooManyKeySettings') {
-    const { limit, queue } = refusal;
+    const { limit, queue, limitName } = refusal;
+    const owner = limitName ? `Limit ${limitName}` : queue ? `Queue ${queue}` : 'The cluster';
+    const reset = limitName ? `synod limit reset ${limitName}` : 'synod queue reset QUEUE';
     return status(
       'TOO_MANY_KEY_SETTINGS',
-      `${queue === undefined ? 'The cluster' : `Queue ${queue}`} already has ${limit} keys with their own limits or a ` +
-        'pause: reset the keys that no longer need them, with `synod queue reset QUEUE --key KEY`.',
+      `${owner} already has ${limit} keys with their own limits or a pause: reset the keys that no longer need them, ` +
+        `with \`${reset} --key KEY\`.`,
       { metadata: { limit: String(limit), ...(queue !== undefined && { queue }) } },
     );
   }
@@ -23,7 +25,7 @@ export function describeKeyRefusal(refusal: KeyRefusal): StatusDescription {
     return status(
       'KEYS_NOT_TRACKED',
       `Queue ${queue} has no maxRunningPerKey, which the limits and pauses of single keys need: first run ` +
-        `\`synod queue set ${queue} --max-running-per-key N\`.`,
+        `\`synod queue set ${queue} --max-running-per-key N\`. If the queue is in a named limit, use \`synod limit\` instead.`,
       { metadata: { queue } },
     );
   }

@@ -41,6 +41,7 @@ import { GOLDEN_SSO_COMMANDS } from './golden/golden-sso.spec-support.js';
 import { GOLDEN_VALUE_STORE_COMMANDS } from './golden/golden-value-store.spec-support.js';
 import { GOLDEN_NESTING_COMMANDS } from './golden/golden-nesting.spec-support.js';
 import { GOLDEN_SELECT_COMMANDS } from './golden/golden-selects.spec-support.js';
+import { GOLDEN_LIMIT_COMMANDS } from './golden/golden-limits.spec-support.js';
 import { GOLDEN_QUEUE_KEY_COMMANDS } from './golden/golden-queue-keys.spec-support.js';
 import { GOLDEN_WRITE_COMMANDS } from './golden/golden-writes.spec-support.js';
 
@@ -78,6 +79,7 @@ const GOLDEN = [
   ...GOLDEN_QUEUE_KEY_COMMANDS,
   ...GOLDEN_NESTING_COMMANDS,
   ...GOLDEN_SELECT_COMMANDS,
+  ...GOLDEN_LIMIT_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

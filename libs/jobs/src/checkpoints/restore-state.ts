@@ -115,7 +115,7 @@ export class StateRestore {
   }
 
   private addPage(key: string, value: unknown): void {
-    const { rows, keys, keyReservations, nodes, queues, sessions, schedules, bundles } = this.state;
+    const { rows, keys, keyReservations, nodes, queues, limits, sessions, schedules, bundles } = this.state;
     const { letter, number } = parseCheckpointKey(key) ?? { letter: '', number: 0 };
     const isNew = ((): boolean => {
       switch (letter) {
@@ -144,7 +144,9 @@ export class StateRestore {
             return requireRestored(nodes.restore(row));
           });
         case 'q':
-          return rows.queues.restore(number, value, (row) => requireRestored(queues.restore(row)));
+          return rows.queues.restore(number, value, (row) =>
+            requireRestored(row.members === undefined ? queues.restore(row) : limits.restore(row)),
+          );
         case 'qk':
           return rows.keySetups.restore(number, value, (row) => {
             const keySetup = new KeySetup(row.queue, row.key, row.settings);
@@ -316,22 +318,23 @@ export class StateRestore {
     const { state } = this;
     for (const [at, keySetup] of this.keySetups.entries()) {
       if (at % this.options.maxJobsPerSlice === 0) yield;
-      const queue = state.queues.find(keySetup.queue)?.setup;
-      if (!queue?.settings.maxRunningPerKey || !state.keySetups.file(queue, keySetup)) {
+      const setup = state.limiterOf(keySetup.queue)?.setup;
+      if (!setup?.allowsKeySettings || !state.keySetups.file(setup, keySetup)) {
         throw checkpointDamaged('', `queue ${keySetup.queue} has a key's settings twice, or doesn't track its keys`);
       }
     }
     for (const [at, bucket] of this.keyBuckets.entries()) {
       if (at % this.options.maxJobsPerSlice === 0) yield;
-      if (state.queues.find(bucket.queue)?.rates?.restore(bucket) !== true) {
+      if (state.limiterOf(bucket.queue)?.rates?.restore(bucket) !== true) {
         throw checkpointDamaged('', `queue ${bucket.queue} has a token bucket twice, or without a rate per key`);
       }
     }
+    state.limits.finishRestore();
     // A queue that has lost its settings and its jobs exists until its sweep ends.
     for (const { action, name } of state.sweeps.all()) if (action === 'reindex') state.queues.ensure(name);
     for (const entry of state.queues.entries()) {
       const leftToSweep = state.sweeps.get(sweepKey({ action: 'reindex', name: entry.queue }))?.remaining;
-      if (!entry.limitsKeys && !entry.isFair && leftToSweep === undefined) continue;
+      if (!entry.groupsKeys && !entry.isFair && leftToSweep === undefined) continue;
       entry.clearIndexes();
       while (entry.unindexed !== undefined) {
         entry.indexSlice(this.options.maxJobsPerSlice, { skipped: leftToSweep });

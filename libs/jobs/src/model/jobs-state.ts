@@ -53,10 +53,14 @@ import { NODE_ROWS, NodeTable } from './tables/workers/node-table.js';
 import { KEY_BUCKET_ROWS } from './tables/queues/key-rates.js';
 import { KEY_SETUP_ROWS } from './tables/queues/key-setup.js';
 import { KeySetupTable } from './tables/queues/key-setup-table.js';
+import { LimitTable } from './tables/queues/limit-table.js';
+import type { Limiter } from './tables/queues/limiter.js';
 import { QUEUE_ROWS } from './tables/queues/queue-setup.js';
+import type { QueueSetup } from './tables/queues/queue-setup.js';
 import { QueueTable } from './tables/queues/queue-table.js';
 import { ReadyIndex } from './tables/queues/ready-index.js';
 import { ReadyLists } from './tables/queues/ready-list.js';
+import { SetupTable } from './tables/queues/setup-table.js';
 import { HashSum } from './rows/hash-sum.js';
 import { RowTable } from './rows/rows.js';
 import type { CheckpointedRows } from './rows/rows.js';
@@ -165,10 +169,14 @@ export class JobsState {
   readonly values = new ValueTable(this.rows.valueBlocks);
   readonly runValues = new RunValues(this.rows.runValues, this.valueUses, (id) => this.schedules.get(id)?.kept);
   readonly staged = new StagedJobs(this.rows.staged, this.bundles, this.valueUses, this.backlog);
-  /** The timers of queues and of their keys. Jobs have their own, in `jobs.timers`. */
+  /** The timers of queues, of named limits and of their keys. Jobs have their own, in `jobs.timers`. */
   readonly timers = new TimerIndex();
   readonly ready: ReadyIndex;
+  readonly setups = new SetupTable(this.rows.queues, this.rows.keyBuckets, this.timers, (revision) =>
+    this.revisionAfter(revision),
+  );
   readonly queues: QueueTable;
+  readonly limits: LimitTable;
   readonly keySetups = new KeySetupTable(this.rows.keySetups, this.timers);
   readonly schedules: ScheduleTable;
   readonly jobs: JobTable;
@@ -238,10 +246,9 @@ export class JobsState {
       compareText(left.letter, right.letter),
     );
     this.ready = new ReadyIndex(new ReadyLists(store));
-    const { rows, timers, ready } = this;
-    this.queues = new QueueTable(ready, rows.queues, rows.keyBuckets, timers, (revision) =>
-      this.revisionAfter(revision),
-    );
+    const { rows, ready } = this;
+    this.queues = new QueueTable(ready, this.setups);
+    this.limits = new LimitTable(this.queues, this.setups);
     this.schedules = new ScheduleTable(rows.schedules, store);
     this.jobs = new JobTable(options.groupId, this.jobRows, ready, this.queues, this.schedules, this.bundles);
     this.workers = new WorkerTable(options.maxOfflineWorkers, rows.workers);
@@ -270,6 +277,16 @@ export class JobsState {
    */
   get unfinishedCount(): number {
     return this.jobs.unfinishedCount + this.staged.acceptedJobCount;
+  }
+
+  /** Finds the queue or named limit that a stored row, a timer or a sweep refers to. */
+  limiterOf(setupId: string): Limiter | undefined {
+    return this.limits.findBySetupId(setupId) ?? this.queues.find(setupId);
+  }
+
+  /** Returns the settings of all named limits, and of all queues that have any, in no particular order. */
+  allSetups(): QueueSetup[] {
+    return [...this.queues.setupRecords(), ...this.limits.all().map(({ setup }) => setup)];
   }
 
   /** When the earliest timer of a job, a queue or a key is due, or Infinity. */

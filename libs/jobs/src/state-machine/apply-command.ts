@@ -18,6 +18,7 @@ import { fitSpareBundles } from '../features/bundles/spare-bundles.js';
 import { cancelJob } from '../features/jobs/cancel-job.js';
 import { changeJob, retryJob } from '../features/jobs/change-job.js';
 import { redriveQueue } from '../features/jobs/redrive-queue.js';
+import { applyLimitCommand } from '../features/limits/handlers.js';
 import { pauseQueue, resetQueue, setQueue } from '../features/queues/handlers.js';
 import { changeQueueKey } from '../features/queues/key-handlers.js';
 import { closeWorker } from '../features/workers/close-worker.js';
@@ -53,6 +54,7 @@ import { signalHandler } from '../features/durable-steps/signals/signal-handler.
 import { signalJob } from '../features/signals/signal-job.js';
 import { stageJobs } from '../features/jobs/staged-jobs.js';
 import { submitJobs } from '../features/jobs/submit-jobs.js';
+import { isLimitCommand } from '../model/commands/limit-commands.js';
 import { isNotificationCommand } from '../model/commands/notification-commands.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { StoredReply } from '../model/commands/replies.js';
@@ -100,6 +102,7 @@ function applyPermitted(state: JobsState, entry: EntryContext, envelope: Command
 function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
   const { body } = envelope;
   if (isNotificationCommand(body)) return applyNotificationCommand(state, body);
+  if (isLimitCommand(body)) return applyLimitCommand(state, entry, body);
   switch (body.type) {
     case 'submitJobs':
       return submitJobs(state, entry, body, envelope);

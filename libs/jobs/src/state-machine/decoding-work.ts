@@ -23,8 +23,8 @@ export function decodedBytesOf(state: JobsState, command: Command): number {
     return work.bytes;
   }
   if ('limitKey' in command) {
-    const readyJobs = state.queues.find(command.queue)?.keys?.loadOf(command.limitKey)?.ready ?? 0;
-    return Math.min(readyJobs, MAX_MOVED_JOBS) * BYTES_PER_MOVED_JOB;
+    const queues = 'queue' in command ? [command.queue] : (state.limits.find(command.name)?.queues ?? []);
+    return queues.reduce((sum, queue) => sum + movedJobs(state, queue, command.limitKey), 0) * BYTES_PER_MOVED_JOB;
   }
   if (!('jobId' in command)) return 0;
   const work = new DecodingWork(state);
@@ -32,6 +32,12 @@ export function decodedBytesOf(state: JobsState, command: Command): number {
   work.addJob(recipient?.jobId ?? command.jobId, rowsLength);
   if (command.type === 'cancelJob') work.addCallerOf(command.jobId);
   return work.bytes;
+}
+
+/** Returns how many of a queue's jobs a change of one key's settings can offer or withdraw. */
+function movedJobs(state: JobsState, queue: string, limitKey: string): number {
+  const keys = state.queues.find(queue)?.keys;
+  return keys === undefined ? 0 : Math.min(keys.loadOf(limitKey)?.ready ?? 0, keys.maxOffered, MAX_MOVED_JOBS);
 }
 
 /** Splits reports, in their order, into chunks that each end with the report that takes them to `maxBytes`. */

@@ -14,6 +14,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import type { WorkBudget } from '../model/tables/backlog/work-budget.js';
 import type { DueQueue } from '../model/tables/jobs/job-timers.js';
 import { cleanUpEndMs } from '../model/records/journals/journal.js';
+import { endTimedLimitPause } from '../features/limits/handlers.js';
 import { endTimedPause } from '../features/queues/handlers.js';
 import { endTimedKeyPause } from '../features/queues/key-handlers.js';
 import { fireJobTimer } from '../life-cycle/job-timer.js';
@@ -159,14 +160,20 @@ function fireQueueTimer(state: JobsState, entry: EntryContext, timed: Timed): vo
     case 'queue': {
       const setup = timed as QueueSetup;
       entry.subject = `queue ${setup.queue}`;
-      if (setup.timedPause === undefined) state.queues.fireTimer(setup, entry.timeMs);
-      else endTimedPause(state, entry, setup.queue);
+      const limit = state.limits.findBySetupId(setup.queue);
+      if (setup.timedPause === undefined) state.setups.refill(setup, entry.timeMs);
+      else if (limit === undefined) endTimedPause(state, entry, setup.queue);
+      else endTimedLimitPause(state, entry, limit);
       break;
     }
-    case 'keyBucket':
-      entry.subject = `queue ${(timed as KeyBucket).queue}`;
-      state.queues.fireKeyTimer(timed as KeyBucket, entry.timeMs);
+    case 'keyBucket': {
+      const bucket = timed as KeyBucket;
+      entry.subject = `queue ${bucket.queue}`;
+      const limiter = state.limiterOf(bucket.queue);
+      limiter?.rates?.refill(bucket, entry.timeMs);
+      limiter?.settleKey(bucket.key);
       break;
+    }
     case 'schedule':
     case 'key':
     case 'keyPause':

@@ -6,6 +6,7 @@ import type { JobState } from '../model/records/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
 import { checkWorkflows } from '../features/workflows/workflow-invariants.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
+import { checkLimits } from '../features/limits/limit-invariants.js';
 import { checkQueues, countWithheld } from '../features/queues/queue-invariants.js';
 import { scheduleIdOf } from '../model/records/jobs/job-filter.js';
 import { needsAttention } from '../model/records/jobs/needs-attention.js';
@@ -60,6 +61,7 @@ export function checkInvariants(state: JobsState): void {
   checkSchedules(state);
   checkTimers(state);
   checkQueues(state);
+  checkLimits(state);
   checkWorkflows(state);
   checkRunWaits(state);
   checkJournals(state);
@@ -194,21 +196,19 @@ function checkTimers(state: JobsState): void {
   }
   assert(timedJobs === state.jobs.timers.size, 'J10 every timer is of a job that is there', () => `${timedJobs}`);
   let timed = 0;
-  for (const setup of state.queues.setupRecords()) {
+  for (const setup of state.allSetups()) {
     const { nextDueMs, timerPlace, dueMs, queue } = setup;
     assert(timerPlace >= 0 === (nextDueMs !== undefined), 'J10 a queue without tokens has a timer', () => queue);
     if (nextDueMs === undefined) continue;
     assert(dueMs === nextDueMs, 'J10 a timer is due when its record says', () => queue);
     timed += 1;
   }
-  for (const { key, settings, timerPlace, dueMs } of state.queues
-    .setupRecords()
-    .flatMap(({ keys }) => [...keys.ascending()])) {
+  for (const { key, settings, timerPlace, dueMs } of state.allSetups().flatMap(({ keys }) => [...keys.ascending()])) {
     const timerMs = timerPlace < 0 ? undefined : dueMs;
     assert(timerMs === settings.timedPause?.untilMs, 'J10 a timer is due when its record says', () => key);
     if (timerMs !== undefined) timed += 1;
   }
-  for (const { rates } of state.queues.entries()) timed += rates?.size ?? 0;
+  for (const { rates } of [...state.queues.entries(), ...state.limits.all()]) timed += rates?.size ?? 0;
   assert(timed === state.timers.size, 'J10 every timer is of a record that is there', () => `${timed}`);
   state.timers.check();
   state.jobs.timers.check();

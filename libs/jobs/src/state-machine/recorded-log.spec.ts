@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { StateRecord } from '../model/rows/state-record.js';
+import { LIMIT_COMMANDS } from '../model/commands/limit-commands.js';
 import { isNotificationCommand } from '../model/commands/notification-commands.js';
 import { COMMANDS, unstampedEnvelope } from '../model/commands/commands.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
@@ -139,6 +140,7 @@ describe('the log of all basic commands', () => {
       'setQueueKey',
       'pauseQueueKey',
       'resetQueueKey',
+      ...Object.keys(LIMIT_COMMANDS),
     ];
     const others = Object.keys(COMMANDS)
       .filter((type) => type !== 'setFeatureLevel' && !later.includes(type) && !isNotificationCommand({ type }))

@@ -1,10 +1,12 @@
 // Users see a prefetched job that waits for a slot as `ready`, although the state has it as `assigned`. Its record keeps
 // the assigned attempt, because its handler may read it before the cluster knows that it has started.
+import type { QueueKeysView } from '../features/queues/queue-keys-view.js';
 import type { JobFilter } from '../model/records/jobs/job-filter.js';
 import type { JobId, JobRecord, JobState } from '../model/records/jobs/job.js';
 import type { QueueRecord } from '../model/records/queues/queue.js';
 import { ChildStates } from '../model/records/workflows/child-states.js';
 import type { FoundJobs } from '../model/tables/jobs/job-index.js';
+import type { JobCounts } from '../model/tables/queues/key-loads.js';
 import { MAX_LISTED_PRIORITIES } from '../model/tables/queues/priority-counts.js';
 import type { JobsView } from './state-machine-port.js';
 import type { QueueSlotWaits } from '../services/placement/slot-waits.js';
@@ -28,6 +30,7 @@ export function shownView(view: JobsView): JobsView {
       return record && shownQueue(view, record);
     },
     queues: () => view.queues().map((record) => shownQueue(view, record)),
+    queueKeys: shownKeys(view),
     oldestReady: (queue) => oldestShownReady(view, queue),
   };
   return Object.assign(Object.create(view) as JobsView, overrides);
@@ -68,6 +71,22 @@ function shownQueue(view: View, record: QueueRecord): QueueRecord {
   const waits = view.prefetching.slotWaits().byQueue.get(record.queue);
   if (waits === undefined) return record;
   return withPriorities({ ...record, counts: withMoreReady(record.counts, waits.count) }, waits);
+}
+
+/** Only a queue that counts its running jobs by key has counted a key's prefetched jobs, as running. */
+function shownKeys(view: JobsView): QueueKeysView {
+  const shown = <Counts extends JobCounts>(counts: Counts, queue: string, limitKey: string | undefined): Counts => {
+    const waiting = view.prefetching.slotWaits().byQueue.get(queue)?.byKey.get(limitKey) ?? 0;
+    return { ...counts, ready: counts.ready + waiting, running: counts.running - waiting };
+  };
+  return {
+    ...view.queueKeys,
+    withoutKey: (queue) => shown(view.queueKeys.withoutKey(queue), queue, undefined),
+    load(queue, limitKey) {
+      const load = view.queueKeys.load(queue, limitKey);
+      return view.queueKeys.counted(queue) === 'readyAndRunning' ? shown(load, queue, limitKey) : load;
+    },
+  };
 }
 
 function withPriorities(record: QueueRecord, { byPriority }: QueueSlotWaits): QueueRecord {

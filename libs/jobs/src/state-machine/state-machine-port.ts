@@ -37,6 +37,7 @@ import type { WorkdaySet } from '../model/records/schedules/workdays.js';
 import type { NodeRecord, WorkerRecord } from '../model/records/workers/worker.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 import type { ReadyClass, ReadyPlace } from '../model/tables/queues/ready-view.js';
+import type { LimitsView } from '../features/limits/limits-view.js';
 import type { QueueKeysView } from '../features/queues/queue-keys-view.js';
 import type { JobFilter } from '../model/records/jobs/job-filter.js';
 import type { FoundJobs } from '../model/tables/jobs/job-index.js';
@@ -111,6 +112,7 @@ export interface JobsView {
   /** The handlers whose jobs are taken from their queues in turn, instead of oldest first. */
   readonly handlersInTurn: ReadonlySet<string>;
   readonly queueKeys: QueueKeysView;
+  readonly limits: LimitsView;
   readonly access: AccessView;
   readonly bundles: BundlesView;
   readonly values: ValuesView;

@@ -60,6 +60,7 @@ import type { WorkdaySet } from '../model/records/schedules/workdays.js';
 import type { AppliedEntry, Interruption, JobsStateMachine, WriteEffect } from './state-machine-port.js';
 import type { ActiveAttempt } from '../model/storage/attempt-entry.js';
 import type { FoundJobs } from '../model/tables/jobs/job-index.js';
+import { limitsView } from '../features/limits/limits-view.js';
 import { queueKeysView } from '../features/queues/queue-keys-view.js';
 import type { JobFilter } from '../model/records/jobs/job-filter.js';
 import type { ReadyClass, ReadyPlace } from '../model/tables/queues/ready-view.js';
@@ -189,6 +190,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly values = valuesView(() => this.state);
   readonly secrets = secretsView(() => this.state);
   readonly keptJobs = keptJobsView(() => this.state);
+  readonly limits = limitsView(() => this.state);
   readonly queueKeys = queueKeysView(() => this.state);
   readonly keptRuns = keptRunsView(() => this.state);
   readonly idempotencyKeys = keysView(() => this.state);

@@ -20,6 +20,8 @@ export interface AwaitedDay {
 export interface ExplainingView extends JobsView {
   /** Only a coordinator can say what holds up a day, because that depends on timings. Without it, the day is only named. */
   readonly awaitedDay?: (scheduleId: string, date: string) => AwaitedDay;
+  /** Whether the caller may see a queue's jobs. Without it, only jobs in the explained job's own queue are named. */
+  readonly mayReadQueue?: (queue: string) => boolean;
 }
 
 /** Explains a step that waits for a schedule. The code is `scheduleRunStalled` if a day needs somebody to act. */

@@ -33,6 +33,23 @@ const sharing = fc.record(
   { requiredKeys: [] },
 );
 
+const oneAMinute = fc.record({
+  tokens: fc.constant(1),
+  perMs: fc.constant(60_000),
+  burst: fc.integer({ min: 1, max: 3 }),
+});
+
+const limit = fc.record(
+  {
+    queues: fc.constantFrom(['a'], [...QUEUES], [...QUEUES]),
+    maxRunning: fc.constantFrom(0, 0, 1, 3),
+    maxRunningPerKey: fc.constantFrom(0, 1, 2),
+    rate: oneAMinute,
+    ratePerKey: oneAMinute,
+  },
+  { requiredKeys: ['queues'] },
+);
+
 const job = fc
   .record({
     queue,
@@ -59,6 +76,11 @@ const step = fc.oneof(
   { weight: 2, arbitrary: fc.record({ type: fc.constant('set' as const), queue, settings }) },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('set' as const), queue, settings: sharing }) },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('pause' as const), queue }) },
+  { weight: 1, arbitrary: fc.record({ type: fc.constant('limit' as const), limit }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({ type: fc.constant('pauseInLimit' as const), key: fc.constantFrom(undefined, 'k1') }),
+  },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('close' as const), worker: fc.integer({ min: 0, max: 2 }) }) },
   {
     weight: 1,
@@ -83,6 +105,13 @@ function take(scene: Scene, it: Step, jobIds: string[]): void {
     case 'pause':
       scene.command({ type: 'pauseQueue', queue: it.queue, paused: true, reason: '' });
       return;
+    case 'limit':
+      return scene.setLimit('shared', it.limit);
+    case 'pauseInLimit': {
+      const pause = { name: 'shared', paused: true, reason: '' };
+      scene.command(it.key ? { type: 'pauseLimitKey', limitKey: it.key, ...pause } : { type: 'pauseLimit', ...pause });
+      return;
+    }
     case 'close':
       if (known !== undefined) scene.schedule(known.workerId, 'cordoned');
       return;
@@ -111,8 +140,11 @@ describe('explanation (any cluster, queues, limits, keys, priorities and workers
         const waiting = jobIds.filter((jobId) => /waiting|ready/.test(scene.state(jobId) ?? ''));
         const jobId = waiting[which % Math.max(1, waiting.length)];
         if (jobId === undefined) return;
+        expect(scene.codes(jobId)).not.toEqual([]);
+        // A paused job's place in line is explained once its pauses have ended.
+        const pauses = scene.explain(jobId)?.hindrances.filter(({ code }) => code.endsWith('Paused')) ?? [];
+        for (const pause of pauses) scene.apply(pause);
         const { hindrances = [] } = scene.explain(jobId) ?? {};
-        expect(hindrances).not.toEqual([]);
         // Remove all the obstacles that keep the job waiting, and only then let the planner assign jobs. If the planner
         // ran after each removal, another job could take the freed capacity while a second obstacle still blocks this
         // job.

@@ -4,6 +4,7 @@ import { Planner } from '../planner.js';
 import { aSpec, everyone } from '../planner.spec-support.js';
 import { explainJob } from './explain.js';
 import type { PendingReason } from './pending-reason.js';
+import type { PendingReason } from './pending-reason.js';
 import { Scene } from './scene.spec-support.js';
 
 const RETRY: RetryPolicy = {
@@ -77,7 +78,7 @@ const CASES: readonly Case[] = [
     remedies: [/synod queue set default --max-running 2$/],
   },
   {
-    codes: ['ahead', 'queueFull'],
+    codes: ['queueFull', 'ahead'],
     arrange: (scene) => {
       scene.setQueue({ maxRunning: 1 });
       scene.submitOne();
@@ -85,7 +86,7 @@ const CASES: readonly Case[] = [
       scene.submitOne({ priority: 7 });
       return scene.submitOne();
     },
-    remedies: [/synod job change j\w+ --priority 8$/, /--max-running 2$/],
+    remedies: [/--max-running 2$/, /synod job change j\w+ --priority 8$/],
   },
   {
     codes: ['rateLimited'],
@@ -127,7 +128,7 @@ const CASES: readonly Case[] = [
   {
     // Two jobs with the same `limitKey` are running when the queue's limit per `limitKey` is lowered to 1. The
     // suggested fix must be a limit of 3, because a limit of 2 would leave no room for the waiting job.
-    codes: ['ahead', 'keyFull', 'workersFull'],
+    codes: ['keyFull', 'workersFull', 'ahead'],
     arrange: (scene) => {
       scene.submit(2, { limitKey: 'a' });
       scene.settle();
@@ -135,10 +136,10 @@ const CASES: readonly Case[] = [
       scene.submitOne({ limitKey: 'a' });
       return scene.submitOne({ limitKey: 'a' });
     },
-    remedies: [/--priority 1$/, /--max-running-per-key 3$/, /start another worker/],
+    remedies: [/--max-running-per-key 3$/, /start another worker/, /--priority 1$/],
   },
   {
-    codes: ['delay', 'keyFull', 'queuePaused'],
+    codes: ['delay', 'queuePaused', 'keyFull'],
     arrange: (scene) => {
       scene.setQueue({ maxRunningPerKey: 1 });
       scene.submitOne({ limitKey: 'a' });
@@ -146,7 +147,7 @@ const CASES: readonly Case[] = [
       scene.command({ type: 'pauseQueue', queue: 'default', paused: true, reason: '' });
       return scene.submitOne({ limitKey: 'a', runAtMs: 5_000 });
     },
-    remedies: [/^synod job retry j/, /--max-running-per-key 2$/, /^synod queue resume default$/],
+    remedies: [/^synod job retry j/, /^synod queue resume default$/, /--max-running-per-key 2$/],
   },
   {
     codes: ['workersUnfit'],
@@ -223,14 +224,14 @@ const CASES: readonly Case[] = [
   },
   {
     // Jobs from another queue are ahead of this job, and would take any room that frees up.
-    codes: ['ahead', 'workersFull'],
+    codes: ['workersFull', 'ahead'],
     arrange: (scene) => {
       scene.submit(2);
       scene.settle();
       scene.submit(2, { queue: 'other', priority: 3 });
       return scene.submitOne();
     },
-    remedies: [/--priority 4$/, /start another worker/],
+    remedies: [/start another worker/, /--priority 4$/],
   },
 ];
 
@@ -295,7 +296,9 @@ describe('explanation of a job that does not run', () => {
       hindrances.forEach(({ remedy }, at) => expect(remedy).toMatch(remedies[at] ?? /^$/));
       expect(hindrances.some(({ message }) => summary?.startsWith(message))).toBe(true);
       // Apply each suggested remedy, and after each one start every job that can start, as a real cluster would.
-      for (const reason of hindrances) {
+      // The job has to move ahead before it gets room, or an earlier job takes that room.
+      const isAhead = ({ code }: PendingReason): number => Number(code === 'ahead');
+      for (const reason of hindrances.toSorted((left, right) => isAhead(right) - isAhead(left))) {
         scene.apply(reason);
         scene.settle();
       }
@@ -344,13 +347,13 @@ describe('explanation of a job that does not run', () => {
     const jobId = scene.submitOne();
     scene.settle();
     const { hindrances = [] } = scene.explain(jobId) ?? {};
-    expect(hindrances[0]).toMatchObject({
+    expect(hindrances.at(-1)).toMatchObject({
       code: 'ahead',
       remedy: expect.stringContaining('job change OTHER') as string,
     });
   });
 
-  it('lists everything that holds it, in the order in which it has to go, with when it ends by itself', () => {
+  it('lists everything that holds it, pauses first, with when it ends by itself', () => {
     const scene = new Scene(false);
     scene.setQueue({ maxRunning: 1, rate: { tokens: 1, perMs: 10_000, burst: 1 } });
     scene.open('w1', { capacity: 1 });
@@ -358,12 +361,40 @@ describe('explanation of a job that does not run', () => {
     scene.settle();
     scene.command({ type: 'pauseQueue', queue: 'default', paused: true, reason: 'repairs' });
     const jobId = scene.submitOne();
-    expect(scene.codes(jobId)).toEqual(['queueFull', 'rateLimited', 'workersFull', 'queuePaused']);
+    expect(scene.codes(jobId)).toEqual(['queuePaused', 'queueFull', 'rateLimited', 'workersFull']);
     const found = explainJob(scene.machine, jobId);
     expect(found?.summary).toBe('queue default is paused: repairs; and 3 more');
-    expect(found?.hindrances[1]?.untilMs).toBe(11_000);
+    expect(found?.hindrances[2]?.untilMs).toBe(11_000);
     const waits = scene.submitOne({ delayMs: 5_000 });
     expect(explainJob(scene.machine, waits)?.hindrances[0]).toMatchObject({ code: 'delay', untilMs: 6_000 });
+  });
+
+  it("gives no advice on the priority of a paused customer's job", () => {
+    const scene = new Scene();
+    scene.setLimit('customer', { queues: ['default'], maxRunningPerKey: 1 });
+    scene.command({ type: 'pauseLimitKey', name: 'customer', limitKey: 'acme', paused: true, reason: 'unpaid' });
+    const [, jobId = ''] = scene.submit(2, { limitKey: 'acme' });
+    expect(scene.explain(jobId)?.hindrances).toEqual([
+      {
+        code: 'keyPaused',
+        message: 'the limit key acme is paused in limit customer: unpaid',
+        remedy: 'synod limit resume customer --key acme',
+      },
+    ]);
+  });
+
+  it('names a full named limit, and only those of its holders that the caller may read', () => {
+    const scene = new Scene();
+    scene.setLimit('customer', { queues: ['default', 'mail', 'payroll'], maxRunningPerKey: 2 });
+    const visible = scene.submitOne({ queue: 'mail', limitKey: 'acme' });
+    scene.submitOne({ queue: 'payroll', limitKey: 'acme' });
+    scene.settle();
+    const jobId = scene.submitOne({ limitKey: 'acme' });
+    const mayReadQueue = (queue: string): boolean => queue !== 'payroll';
+    const view = Object.assign(Object.create(scene.machine) as typeof scene.machine, { mayReadQueue });
+    expect(explainJob(view, jobId)?.hindrances[0]?.message).toBe(
+      `jobs with the limit key acme run 2 at a time in limit customer, and 2 run (${visible} in mail)`,
+    );
   });
 
   it('says which label, handler or kind of task is missing', () => {

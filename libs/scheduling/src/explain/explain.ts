@@ -26,9 +26,8 @@ export interface Explanation {
   /** A one-sentence explanation. */
   readonly summary: string;
   /**
-   * Every reason why the job can't start, each with a remedy. Empty if nothing blocks the job. Remedies that move the
-   * job ahead of other jobs are listed first, and remedies that add capacity last. Applying them all in that order lets
-   * the job start, provided that no other job takes the new capacity.
+   * Every reason why the job can't start, each with a remedy. Empty if nothing blocks the job. What blocks the job comes
+   * first, and its place in line last. A paused job's place is left out, because moving it ahead would change nothing.
    */
   readonly hindrances: readonly PendingReason[];
   /** For a running workflow or array that has no child job on a worker and can't start one: the main reason. */
@@ -68,7 +67,7 @@ export function explainJob(
 
 /** Explains a running workflow or array by the pending reasons of its child jobs. */
 function explainParent(
-  view: JobsView,
+  view: ExplainingView,
   job: JobRecord,
   parts: ChildrenRecord,
   isReachable: (workerId: string) => boolean,
@@ -108,7 +107,7 @@ const CLUSTER_FROZEN: PendingReason = {
 };
 
 function pendingReasonsOf(
-  view: JobsView,
+  view: ExplainingView,
   job: JobRecord,
   isReachable: (workerId: string) => boolean,
   nowMs: number,
@@ -138,13 +137,13 @@ function pendingReasonsOf(
   if (job.parts !== undefined) return wait;
   // A job's place in its queue is unknown until the queue is indexed.
   const reindex = reindexReasons(view, job);
-  if (reindex.length > 0) return [...wait, ...reindex, ...pauseReasons(view, job)];
-  const limits = limitReasons(view, job, place);
+  if (reindex.length > 0) return [...wait, ...pauseReasons(view, job), ...reindex];
+  const limits = limitReasons(view, job);
   const { reason, ...availability } = workerAvailability(view, placed, isReachable, nowMs);
   const workers = reason === undefined ? [] : [reason];
   const pause = [...pauseReasons(view, job), ...valueStoreReasons(view, job)];
-  const isAlone = [wait, limits, workers, pause].every(({ length }) => length === 0);
-  return [...wait, ...orderReasons(view, job, place, availability, isAlone), ...limits, ...workers, ...pause];
+  const blocks = [...wait, ...pause, ...limits, ...workers];
+  return pause.length > 0 ? blocks : [...blocks, ...orderReasons(view, job, place, availability, blocks.length === 0)];
 }
 
 function waiting(view: JobsView, job: JobRecord): PendingReason {
@@ -182,7 +181,12 @@ function headlineBeyondCalls(hindrances: readonly PendingReason[]): PendingReaso
   return headline(hindrances.filter(({ code }) => code !== 'call'));
 }
 
-const PAUSES: ReadonlySet<PendingReason['code']> = new Set(['queuePaused', 'keyPaused', 'valueStoreUnavailable']);
+const PAUSES: ReadonlySet<PendingReason['code']> = new Set([
+  'queuePaused',
+  'limitPaused',
+  'keyPaused',
+  'valueStoreUnavailable',
+]);
 
 const WAITS: ReadonlySet<PendingReason['code']> = new Set([
   'delay',

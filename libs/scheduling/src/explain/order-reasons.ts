@@ -1,5 +1,6 @@
 import type { JobRecord, JobsView, ReadyBefore, ReadyPlace } from '@synod/jobs';
-import { workerFits } from '@synod/jobs';
+import { isPauseBlock, isPaused, workerFits } from '@synod/jobs';
+import { isKeyLimited, limitersOf, roomOfLimiter } from './limiters.js';
 import type { PendingReason } from './pending-reason.js';
 import { shareText, turnText } from './sharing-texts.js';
 import type { Taker, WorkerAvailability } from './worker-reasons.js';
@@ -29,11 +30,12 @@ export function orderReasons(
 ): PendingReason[] {
   const opened = openedByRemedy(place);
   const before = place.jobsBefore + opened;
-  const isScarce = isAlone || before >= queueRoom(view, job.spec.queue, true);
+  const isScarce = isAlone || before >= queueRoom(view, job.spec.queue);
   const inQueue = before > 0 && isScarce ? [aheadInQueue(job, place, before)] : [];
   const found = [
     ...inQueue,
     ...aheadInKey(place),
+    ...aheadInLimits(view, job, place),
     ...aheadAtWorkers(view, job, place, opened, availability, inQueue.length > 0),
     ...aheadByShare(view, job, place, availability),
   ];
@@ -93,6 +95,29 @@ function aheadInKey({ key }: ReadyPlace): Ahead[] {
   return [{ message: comeBefore(before, `with the limit key ${limitKey}`), highestPriority }];
 }
 
+/** Finds the jobs of other queues that come first, and would use up a named limit, overall or for the job's key. */
+function aheadInLimits(view: JobsView, job: JobRecord, place: ReadyPlace): Ahead[] {
+  const { queue, limitKey, priority = 0 } = job.spec;
+  const [, ...limits] = limitersOf(view, queue, limitKey);
+  return limits.flatMap((limit): Ahead[] => {
+    const others = limit.settings.queues.filter((other) => other !== queue && !isPauseBlock(view.queueBlock(other)));
+    const classes = [...place.classesBefore, ...place.classesSharing].filter((it) => others.includes(it.queue));
+    const count = classes.reduce((sum, readyClass) => sum + readyClass.count, 0);
+    const isUsedUp = count > 0 && count + place.jobsBefore >= roomOfLimiter(limit);
+    const ofKey = (isKeyLimited(limit) ? others : [])
+      .flatMap((other) => view.queueKeys.load(other, limitKey ?? '').next ?? [])
+      .map(({ spec }) => spec.priority ?? 0)
+      .filter((otherPriority) => otherPriority >= priority);
+    const found: Ahead[] = [];
+    const where = `in other queues of limit ${limit.name}`;
+    if (isUsedUp) found.push({ message: comeBefore(count, where), highestPriority: highest(classes) });
+    if (ofKey.length > 0) {
+      found.push({ message: `jobs with its limit key also wait ${where}`, highestPriority: Math.max(...ofKey) });
+    }
+    return found;
+  });
+}
+
 /**
  * Finds the jobs that are ahead of `job` and compete with it for the same workers. `isQueueNamed` is true if the
  * earlier jobs of `job`'s own queue were already reported. If it is true and no other queue competes, this returns
@@ -107,7 +132,7 @@ function aheadAtWorkers(
   isQueueNamed: boolean,
 ): Ahead[] {
   const fits = fitsAny(takers);
-  const roomOf = (queue: string): number => queueRoom(view, queue, queue === spec.queue);
+  const roomOf = (queue: string): number => queueRoom(view, queue);
   const rivals = classesBefore.filter((readyClass) => roomOf(readyClass.queue) > 0 && fits(readyClass));
   const count = rivals.reduce((sum, { count: most, queue }) => sum + Math.min(most, roomOf(queue)), 0);
   if (count + opened === 0 || count + opened < room) return [];
@@ -131,17 +156,11 @@ function fitsAny(takers: readonly Taker[]): (needs: ReadyBefore) => boolean {
   };
 }
 
-/**
- * Returns how many more of the queue's jobs may start now. Returns 0 for a paused queue, unless `evenIfPaused` is true.
- */
-function queueRoom(view: JobsView, queue: string, evenIfPaused: boolean): number {
-  const record = view.queue(queue);
-  if (record === undefined) return Infinity;
-  const { settings, counts, tokens = Infinity, paused, pausedUntilMs } = record;
-  if ((paused || pausedUntilMs !== undefined) && !evenIfPaused) return 0;
-  const { maxRunning } = settings;
-  const free = maxRunning === 0 ? Infinity : Math.max(0, maxRunning - counts.assigned - counts.running);
-  return Math.min(free, tokens);
+/** Returns how many more of the queue's jobs may start now, or as soon as the queue has been re-indexed. */
+function queueRoom(view: JobsView, queue: string): number {
+  const limiters = limitersOf(view, queue, undefined);
+  if (limiters.some(({ status }) => isPaused(status))) return 0;
+  return Math.min(...limiters.map(roomOfLimiter));
 }
 
 function highest(classes: readonly ReadyBefore[]): number {

@@ -1,4 +1,4 @@
-import type { Command, JobSpec, QueueSettings, RateLimit } from '@synod/jobs';
+import type { Command, JobSpec, KeyLimits, LimitSettings, QueueSettings, RateLimit } from '@synod/jobs';
 import { MAX_FEATURE_LEVEL, NO_QUEUE_SETTINGS } from '@synod/jobs';
 import { Planner } from '../planner.js';
 import { Cluster } from '../planner.spec-support.js';
@@ -23,6 +23,11 @@ export class Scene extends Cluster {
   setQueue(changes: Partial<QueueSettings>, queue = 'default'): void {
     const settings = { ...(this.machine.queue(queue)?.settings ?? NO_QUEUE_SETTINGS), ...changes };
     this.expectDone({ type: 'setQueue', queue, settings, ifRevision: undefined });
+  }
+
+  setLimit(name: string, changes: Partial<LimitSettings>): void {
+    const known = this.machine.limits.get(name)?.settings ?? { queues: [], maxRunning: 0, maxRunningPerKey: 0 };
+    this.expectDone({ type: 'setLimit', name, settings: { ...known, ...changes } });
   }
 
   submitOne(changes: Partial<JobSpec> = {}): string {
@@ -95,11 +100,28 @@ export class Scene extends Cluster {
         return this.setQueue({ rate: rateOf(value) }, name);
       case 'queue set --rate-per-key':
         return this.setQueue({ ratePerKey: rateOf(value) }, name);
+      case 'limit resume':
+        return this.expectDone({ type: 'pauseLimit', name, paused: false, reason: '' });
+      case 'limit resume --key':
+        return this.expectDone({ type: 'pauseLimitKey', name, limitKey: value, paused: false, reason: '' });
+      case 'limit set --key --max-running':
+        return this.setLimitKey(name, value, { maxRunning: Number(rest[1]) });
+      case 'limit set --key --rate':
+        return this.setLimitKey(name, value, { rate: rateOf(rest[1] ?? '') });
+      case 'limit set --max-running':
+        return this.setLimit(name, { maxRunning: Number(value) });
+      case 'limit set --rate':
+        return this.setLimit(name, { rate: rateOf(value) });
       case 'worker undrain':
         return this.schedule(name, 'active');
       default:
         throw new Error(`no such command: ${[noun, verb, name, flag, value].join(' ')}`);
     }
+  }
+
+  private setLimitKey(name: string, limitKey: string, changes: KeyLimits): void {
+    const limits = { ...this.machine.limits.keys.get(name, limitKey).limits, ...changes };
+    this.expectDone({ type: 'setLimitKey', name, limitKey, limits });
   }
 
   private startWorker(remedy: string): void {

@@ -1,4 +1,5 @@
 import { offeredResources, withResources } from '@synod/jobs';
+import { isPauseBlock } from '@synod/jobs';
 import type { JobsView, QueueUsage, Resources, WorkerRecord } from '@synod/jobs';
 
 /** What all online workers offer together. */
@@ -47,15 +48,15 @@ export function heldSlots(view: Partial<Pick<JobsView, 'prefetching'>>, queue: s
 
 /** Returns the share of each queue, by the queue's name. */
 export function queueShares(
-  view: Pick<JobsView, 'workers' | 'queues' | 'sharing' | 'prefetching'>,
+  view: Pick<JobsView, 'workers' | 'queues' | 'queueBlock' | 'sharing' | 'prefetching'>,
 ): ReadonlyMap<string, QueueShare> {
   const size = clusterSize(view.workers());
-  const queues = view.queues().map(({ queue, paused, pausedUntilMs, counts, waitingForKey }) => {
+  const queues = view.queues().map(({ queue, counts, waitingForKey }) => {
     const usage = view.sharing.usage(queue);
     return {
       queue,
       usage,
-      isBusy: usage.running > 0 || (!paused && pausedUntilMs === undefined && counts.ready > waitingForKey),
+      isBusy: usage.running > 0 || (!isPauseBlock(view.queueBlock(queue)) && counts.ready > waitingForKey),
     };
   });
   const busyWeight = queues.reduce((sum, { usage, isBusy }) => (isBusy ? sum + usage.weight : sum), 0);

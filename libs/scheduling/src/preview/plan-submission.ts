@@ -1,5 +1,4 @@
 import {
-  isPaused,
   arrayTaskSpec,
   hasItems,
   isNested,
@@ -11,7 +10,7 @@ import {
   timeoutText,
   workerFits,
 } from '@synod/jobs';
-import type { JobSpec, JobsView, Step, WaitTask, WorkerRecord } from '@synod/jobs';
+import type { JobSpec, JobsView, Step, WaitTask, StartBlock, WorkerRecord } from '@synod/jobs';
 import { missingNeeds } from '../explain/missing-needs.js';
 import { refusalOfLaunchers } from '../explain/pod-reasons.js';
 import { rejectionsText, searchWorkers } from '../explain/worker-search.js';
@@ -53,7 +52,7 @@ export class SubmissionPlan {
   private readonly searches = new Map<string, WorkerSearch>();
   private readonly holdable = new Set<string>();
 
-  constructor(private readonly view: Pick<JobsView, 'workers' | 'queue' | 'queueRoom'>) {
+  constructor(private readonly view: Pick<JobsView, 'workers' | 'queue' | 'queueRoom' | 'queueKeys'>) {
     this.workers = view.workers();
   }
 
@@ -120,8 +119,8 @@ export class SubmissionPlan {
     if ([whole, spec].some(({ delayMs, runAtMs = 0 }) => delayMs !== undefined || runAtMs > nowMs))
       return 'for its time';
     if (view.queue(spec.queue)?.jobsToReindex !== undefined) return `queue ${spec.queue} is applying new settings`;
-    if (view.queueRoom(spec.queue) === 0)
-      return `queue ${spec.queue} is ${isPaused(view.queue(spec.queue)) ? 'paused' : 'at its limit'}`;
+    const block = view.queueKeys.block(spec.queue, spec.limitKey);
+    if (block !== undefined && block.code !== 'clusterFrozen') return blockText(spec, block);
     return room === 0 ? 'no worker that fits has room' : undefined;
   }
 
@@ -212,4 +211,10 @@ function couldEverRun(worker: WorkerRecord, needs: JobSpec): boolean {
   const { task } = needs;
   const mayHaveHandler = task.kind === 'handler' && supportsFeature(worker.labels, 'moreHandlers');
   return workerFits(mayHaveHandler ? { ...worker, handlers: [task.handler] } : worker, needs);
+}
+
+function blockText({ queue, limitKey }: JobSpec, { code, limit }: StartBlock): string {
+  const limiter = limit === undefined ? `queue ${queue}` : `limit ${limit}`;
+  const state = code.endsWith('Paused') ? 'paused' : 'at its limit';
+  return code.startsWith('key') ? `the limit key ${limitKey} is ${state} in ${limiter}` : `${limiter} is ${state}`;
 }

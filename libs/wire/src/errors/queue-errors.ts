@@ -1,6 +1,6 @@
 import type { ErrorDeclarations } from './declaration.js';
 
-/** Errors about queues, limit keys and the backlog. */
+/** Errors about queues, named limits, limit keys and the backlog. */
 export const QUEUE_ERRORS = {
   QUEUE_UNKNOWN: {
     status: 'NOT_FOUND',
@@ -40,22 +40,44 @@ export const QUEUE_ERRORS = {
     meaning: 'The cluster keeps the settings of as many queues as it can.',
     action: 'Reset a queue that is no longer needed.',
   },
+  LIMIT_UNKNOWN: {
+    status: 'NOT_FOUND',
+    retry: 'no',
+    meaning: 'There is no named limit with this name.',
+    action: 'Check its name with `synod limit list`, or create it with `synod limit set`.',
+  },
+  TOO_MANY_LIMITS: {
+    status: 'RESOURCE_EXHAUSTED',
+    retry: 'no',
+    meaning: 'The cluster has as many named limits as it can keep.',
+    action: 'Delete a limit that is no longer needed.',
+  },
+  QUEUE_IN_TOO_MANY_LIMITS: {
+    status: 'FAILED_PRECONDITION',
+    retry: 'no',
+    meaning: 'One of the queues is already in as many named limits as a queue can be.',
+    action: 'Take it out of another limit first.',
+  },
   KEYS_NOT_TRACKED: {
     status: 'FAILED_PRECONDITION',
     retry: 'no',
-    meaning: 'A limit key can have its own limits or a pause only in a queue with `maxRunningPerKey`.',
+    meaning:
+      'A limit key can have its own limits or a pause only in a named limit, or in a queue with `maxRunningPerKey`.',
     action: 'First run `synod queue set QUEUE --max-running-per-key N`.',
   },
   KEYS_HAVE_SETTINGS: {
     status: 'FAILED_PRECONDITION',
     retry: 'no',
-    meaning: 'The queue must keep `maxRunningPerKey` while some of its keys have their own limits or a pause.',
-    action: 'List them with `synod queue keys`, and reset each with `synod queue reset QUEUE --key KEY`.',
+    meaning:
+      "Some keys have their own limits or a pause, so their queue must keep `maxRunningPerKey`, or their named limit can't be deleted.",
+    action:
+      'List them with `synod queue keys` or `synod limit keys`, and reset each with `reset --key KEY`. `synod limit delete --force` deletes them with their limit.',
   },
   TOO_MANY_KEY_SETTINGS: {
     status: 'RESOURCE_EXHAUSTED',
     retry: 'no',
-    meaning: 'The queue or the cluster has as many keys with their own limits or a pause as it can keep.',
-    action: 'Reset keys that no longer need them, with `synod queue reset QUEUE --key KEY`.',
+    meaning:
+      'The queue, the named limit or the cluster has as many keys with their own limits or a pause as it can keep.',
+    action: 'Reset keys that no longer need them, with `synod queue reset` or `synod limit reset`, and `--key KEY`.',
   },
 } as const satisfies ErrorDeclarations;

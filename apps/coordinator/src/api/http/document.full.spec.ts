@@ -60,6 +60,7 @@ describe('the OpenAPI document', () => {
     const operations = new Set(operationsOf(document).map(({ operation }) => operation.operationId));
     const client = [
       'JobService',
+      'LimitService',
       'QueueService',
       'WorkerService',
       'ScheduleService',

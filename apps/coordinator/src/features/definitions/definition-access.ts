@@ -11,6 +11,7 @@ import { checkMayReadUpstreams } from '../schedules/index.js';
 const PERMISSIONS: Readonly<Record<DefinitionKind, Permission>> = {
   workdays: SUBMIT_TO_ALL_QUEUES,
   queue: OPERATE_QUEUE,
+  limit: OPERATE_QUEUE,
   notification: OPERATE,
   schedule: SUBMIT,
 };

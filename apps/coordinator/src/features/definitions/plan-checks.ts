@@ -26,6 +26,7 @@ export interface PlannedCommand {
 const TOO_MANY = {
   workdays: 'tooManyWorkdays',
   queue: 'tooManyQueues',
+  limit: 'tooManyLimits',
   notification: 'tooManyNotifications',
   schedule: 'tooManySchedules',
 } as const;
@@ -38,7 +39,13 @@ export class PlanChecks {
   private readonly maySeeNotifications: boolean;
   private readonly mayChangeSchedules: boolean;
   private usersOfWorkdays: Map<string, string[]> | undefined;
-  private readonly created: Record<DefinitionKind, number> = { workdays: 0, queue: 0, notification: 0, schedule: 0 };
+  private readonly created: Record<DefinitionKind, number> = {
+    workdays: 0,
+    queue: 0,
+    limit: 0,
+    notification: 0,
+    schedule: 0,
+  };
 
   constructor(
     private readonly view: JobsView,

@@ -1,6 +1,7 @@
 import { queueSettingsToWire, scheduleSpecToWire, shownReceiver } from '@synod/contracts';
 import { definitionIdOf, secretValues } from '@synod/jobs';
 import type { DefinitionId, JobSpec, JobsView, NotificationSpec, SetDefinition } from '@synod/jobs';
+import { writeLimitSettings } from '@synod/wire';
 import type { WireDefinitionInput } from '@synod/wire';
 import { timingOfRecord } from '../schedules/index.js';
 
@@ -26,6 +27,7 @@ export function storedDefinition(view: JobsView, { kind, name }: DefinitionId): 
 export function shownDefinition(command: SetDefinition): WireDefinitionInput {
   const { name } = definitionIdOf(command);
   if (command.type === 'setQueue') return { name, queue: queueSettingsToWire(command.settings) };
+  if (command.type === 'setLimit') return { name, limit: writeLimitSettings(command.settings) };
   if (command.type === 'setWorkdays') return { name, workdays: command.days };
   if (command.type === 'setSchedule') {
     return { name, schedule: scheduleSpecToWire(command.spec, timingOfRecord(command.spec.timing)) };

@@ -2,9 +2,10 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { queueNameFromWire } from '@synod/contracts';
 import type { JobId, JobsView } from '@synod/jobs';
 import { unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
 import { explainJob } from '@synod/scheduling';
 import type { PendingReason } from '@synod/scheduling';
-import { checkQueue } from '../../api/access/caller.js';
+import { checkQueue, maySee } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -39,21 +40,23 @@ export function explainQueueRpcs(modules: ExplainQueueModules) {
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         const loads = await KeyLoads.count(modules.view, queue);
         const keys = await loads.busiest(MAX_KEYS);
-        return { reasons: await pendingReasons(modules, queue), keys, partial: loads.partial };
+        return { reasons: await pendingReasons(modules, queue, call), keys, partial: loads.partial };
       }),
     },
   });
 }
 
 /** Returns each kind of pending reason once, with the first job to which it applies. */
-async function pendingReasons({ view, livenessReader, wallMs }: ExplainQueueModules, queue: string) {
+async function pendingReasons({ view, livenessReader, wallMs }: ExplainQueueModules, queue: string, call: CallContext) {
   const jobIds = firstReadyJobs(view, queue);
   if (jobIds.length === 0) return [];
   const liveness = await livenessReader.ask();
   const isEligible = (workerId: string): boolean => liveness.get(workerId)?.eligible ?? true;
+  const mayReadQueue = (other: string): boolean => maySee(call, other);
+  const viewOfCaller = Object.assign(Object.create(view) as JobsView, { mayReadQueue });
   const byCode = new Map<string, Pick<PendingReason, 'code' | 'message' | 'remedy'> & { jobId: JobId }>();
   for (const jobId of jobIds) {
-    const explanation = explainJob(view, jobId, isEligible, Math.max(wallMs(), view.timeMs));
+    const explanation = explainJob(viewOfCaller, jobId, isEligible, Math.max(wallMs(), view.timeMs));
     for (const { code, message, remedy } of explanation?.hindrances ?? []) {
       if (!byCode.has(code)) byCode.set(code, { code, message, remedy, jobId });
     }

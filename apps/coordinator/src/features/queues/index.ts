@@ -9,6 +9,8 @@ import { queueKeyRpcs } from './queue-key-rpcs.js';
 import { addQueueMetrics } from './queue-metrics.js';
 import { queueRpcs } from './queue-rpcs.js';
 
+export { findBusiest, listKeys } from './key-listing.js';
+export type { KeyFilter, ListedKeys } from './key-listing.js';
 export { refuseDroppedSettings } from './older-edits.js';
 
 interface QueuesOptions {

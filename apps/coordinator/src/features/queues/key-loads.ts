@@ -1,5 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { JobFilter, JobId, JobRecord, JobsView, KeyLoad } from '@synod/jobs';
+import { findBusiest } from './key-listing.js';
+import type { KeyFilter } from './key-listing.js';
 
 /** How many jobs are examined before yielding to the event loop. */
 const BATCH_SIZE = 1_000;
@@ -49,19 +51,12 @@ export class KeyLoads {
   }
 
   /** Finds the keys with the most running and ready jobs, busiest first. */
-  async busiest(limit: number): Promise<KeyLoad[]> {
-    let busiest = [...this.scanned].map(([limitKey, { ready, running }]) => ({ limitKey, ready, running }));
-    busiest = busiest.sort(busiestFirst).slice(0, limit);
-    for (const batch of this.view.queueKeys.loads(this.queue)) {
-      const last = busiest[limit - 1];
-      const busier = batch
-        .map((load) => this.withScanned(load))
-        .filter((load) => !last || busiestFirst(load, last) < 0);
-      const byKey = new Map([...busiest, ...busier].map((load) => [load.limitKey, load]));
-      busiest = [...byKey.values()].sort(busiestFirst).slice(0, limit);
-      if (batch.length > 0) await yieldToEventLoop();
-    }
-    return busiest;
+  async busiest(limit: number, matches: KeyFilter = () => true): Promise<KeyLoad[]> {
+    const matching = (loads: readonly KeyLoad[]) => loads.filter(({ limitKey }) => matches(limitKey));
+    const scanned = [...this.scanned].map(([limitKey, { ready, running }]) => ({ limitKey, ready, running }));
+    return findBusiest(limit, matching(scanned), (shard) =>
+      matching(this.view.queueKeys.loadsOfShard(this.queue, shard)).map((load) => this.withScanned(load)),
+    );
   }
 
   private withScanned({ limitKey, ready, running }: KeyLoad): KeyLoad {
@@ -93,8 +88,4 @@ export class KeyLoads {
     key[state === 'ready' ? 'ready' : 'running'] += 1;
     if (state === 'ready' && priority >= (key.next?.priority ?? -Infinity)) key.next = { jobId, priority };
   }
-}
-
-function busiestFirst(left: KeyLoad, right: KeyLoad): number {
-  return right.running + right.ready - (left.running + left.ready) || (left.limitKey < right.limitKey ? -1 : 1);
 }

@@ -17,14 +17,14 @@ import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
 import { readyForMs } from '../stats/index.js';
+import { listKeys } from './key-listing.js';
+import type { ListedKeys } from './key-listing.js';
 import { KeyLoads } from './key-loads.js';
 
 interface QueueKeyModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'> {
   readonly history: Pick<History, 'timeSlices'>;
   readonly wallMs: () => number;
 }
-
-const MAX_BUSIEST_KEYS = 20;
 
 /** A key is never part of the path: HTTP clients would turn a key such as `..` into the path of the queue itself. */
 const KEY_ROUTE = { path: '/v1/queues/{queue}/key', tag: 'queues', inPath: ['queue'] } as const;
@@ -35,23 +35,30 @@ export function queueKeyRpcs({ view, reads, propose, history, wallMs }: QueueKey
     const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
     return expectReply(reply, 'queueChanged').revision;
   };
-  const countJobs = async (queue: string, call: CallContext) => {
+  const keysOf = async (queue: string, call: CallContext): Promise<ListedKeys> => {
     checkQueue(call, queue);
     await reads.pass(leaderWaitMs(call.remainingMs));
-    return KeyLoads.count(view, queue);
+    const loads = await KeyLoads.count(view, queue);
+    return {
+      partial: loads.partial,
+      withoutKey: () => view.queueKeys.withoutKey(queue),
+      of: (limitKey) => loads.of(limitKey),
+      busiest: (limit, matches) => loads.busiest(limit, matches),
+      configured: () => view.queueKeys.configured(queue),
+      toWire: (limitKey) => keyToWire(queue, limitKey, loads),
+    };
   };
   const keyToWire = (queue: string, limitKey: string, loads: KeyLoads): WireQueueKeyInput => {
-    const { block, ...key } = view.queueKeys.get(queue, limitKey);
     const { ready, running, next } = loads.of(limitKey);
-    const nextJobWaitMs = next && readyForMs(next, wallMs());
-    const clusterBlock = view.hold === undefined ? undefined : 'clusterFrozen';
-    const blockedBy = ready === 0 ? undefined : (clusterBlock ?? block ?? view.queueBlock(queue));
-    return writeQueueKey({ ...key, ready, running, nextJobWaitMs, blockedBy });
-  };
-  const keysToWire = async (queue: string, limitKeys: readonly string[], loads: KeyLoads) => {
-    const keys: WireQueueKeyInput[] = [];
-    for (const limitKey of limitKeys) keys.push(await history.timeSlices.run(() => keyToWire(queue, limitKey, loads)));
-    return keys;
+    const block = ready === 0 ? undefined : view.queueKeys.block(queue, limitKey);
+    return writeQueueKey({
+      ...view.queueKeys.get(queue, limitKey),
+      ready,
+      running,
+      nextJobWaitMs: next && readyForMs(next, wallMs()),
+      blockedBy: block?.code,
+      blockingLimit: block?.limit,
+    });
   };
   return defineRpcs({
     listQueueKeys: {
@@ -62,20 +69,11 @@ export function queueKeyRpcs({ view, reads, propose, history, wallMs }: QueueKey
         tag: 'queues',
         summary: 'List the busiest limit keys of a queue, and those with their own limits or a pause',
         inPath: ['queue'],
-        inQuery: ['pageSize', 'pageToken'],
+        inQuery: ['pageSize', 'pageToken', 'search'],
       },
       handler: unary(async (request, call) => {
-        const { queue, pageSize, afterKey } = listQueueKeysFromWire(request);
-        const loads = await countJobs(queue, call);
-        const busiest = afterKey === '' ? await loads.busiest(MAX_BUSIEST_KEYS) : [];
-        const busiestKeys = busiest.map(({ limitKey }) => limitKey);
-        const configured = view.queueKeys.configured(queue, afterKey, pageSize + 1);
-        return {
-          busiest: await keysToWire(queue, busiestKeys, loads),
-          configured: await keysToWire(queue, configured.slice(0, pageSize), loads),
-          nextPageToken: configured.length > pageSize ? configured[pageSize - 1] : '',
-          partial: loads.partial,
-        };
+        const { queue, ...listing } = listQueueKeysFromWire(request);
+        return listKeys(await keysOf(queue, call), listing, history.timeSlices);
       }),
     },
 
@@ -90,8 +88,8 @@ export function queueKeyRpcs({ view, reads, propose, history, wallMs }: QueueKey
       },
       handler: unary(async (request, call) => {
         const { queue, limitKey } = queueKeyFromWire(request);
-        const loads = await countJobs(queue, call);
-        return { key: keyToWire(queue, limitKey, loads), partial: loads.partial };
+        const keys = await keysOf(queue, call);
+        return { key: keys.toWire(limitKey), partial: keys.partial };
       }),
     },
 

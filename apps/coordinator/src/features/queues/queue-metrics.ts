@@ -9,7 +9,7 @@ export function addQueueMetrics(
   metrics: ExposedMetrics,
   view: Pick<
     JobsView,
-    'hold' | 'queues' | 'queueRoom' | 'readyClasses' | 'job' | 'workers' | 'sharing' | 'prefetching'
+    'hold' | 'queues' | 'queueRoom' | 'queueBlock' | 'readyClasses' | 'job' | 'workers' | 'sharing' | 'prefetching'
   >,
   clock: Pick<Clock, 'wallMs'>,
 ): void {
@@ -80,7 +80,7 @@ export function addQueueMetrics(
 
 function addShareMetrics(
   metrics: ExposedMetrics,
-  view: Pick<JobsView, 'workers' | 'queues' | 'sharing' | 'prefetching'>,
+  view: Pick<JobsView, 'workers' | 'queues' | 'queueBlock' | 'sharing' | 'prefetching'>,
 ): void {
   const addShareGauge = (name: string, help: string, field: keyof QueueShare): void => {
     metrics.observed(name, `${help}; absent until some queue has a weight`, ['queue'], () => {

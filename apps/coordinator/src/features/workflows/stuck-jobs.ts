@@ -15,7 +15,6 @@ export const MAX_CAPACITY_WAIT_MS = 5 * 60_000;
 type Codes = ReadonlySet<PendingReason['code']>;
 /** The obstacles that stay until somebody acts. */
 const LASTING: Codes = new Set([
-  'queuePaused',
   'noWorkers',
   'workersUnfit',
   'workersClosed',
@@ -23,6 +22,8 @@ const LASTING: Codes = new Set([
   'valueStoreUnavailable',
   'scheduleRunStalled',
 ]);
+/** A pause stays until somebody acts, unless it is timed. */
+const PAUSES: Codes = new Set(['queuePaused', 'limitPaused']);
 /** The waits that the job's own definition asks for. */
 const INTENDED: Codes = new Set([
   'delay',
@@ -78,9 +79,7 @@ async function obstacleOf(
   const notDue = new Set(hindrances.filter(({ code }) => INTENDED.has(code)).map(({ childJob }) => childJob));
   // Waiting for a call is not an obstacle. The pending reasons of the called jobs follow it in the list.
   const obstacles = hindrances.filter(({ code, childJob }) => code !== 'call' && !notDue.has(childJob));
-  const lasting = obstacles.find(({ code, untilMs }) =>
-    code === 'queuePaused' ? untilMs === undefined : LASTING.has(code),
-  );
+  const lasting = obstacles.find(({ code, untilMs }) => (PAUSES.has(code) ? untilMs === undefined : LASTING.has(code)));
   if (lasting !== undefined) return lasting;
 
   const obstacle = obstacles.find(({ code }) => code !== 'ahead') ?? obstacles[0];

@@ -34,6 +34,16 @@ export const WRITE_KINDS: Readonly<Partial<Record<RpcName, WriteKind>>> = {
   resumeQueueKey: 'single',
   resetQueueKey: 'single',
 
+  setLimit: 'single',
+  pauseLimit: 'single',
+  resumeLimit: 'single',
+  resetLimit: 'single',
+  deleteLimit: 'single',
+  setLimitKey: 'single',
+  pauseLimitKey: 'single',
+  resumeLimitKey: 'single',
+  resetLimitKey: 'single',
+
   setSchedule: 'single',
   deleteSchedule: 'single',
   pauseSchedule: 'single',

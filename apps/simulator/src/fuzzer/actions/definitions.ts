@@ -7,6 +7,7 @@ import type { ActionTypes } from './action-type.js';
 const NAMES: Readonly<Record<DefinitionKind, readonly string[]>> = {
   schedule: SCHEDULES,
   queue: QUEUES,
+  limit: ['customer'],
   workdays: WORKDAY_SETS,
   notification: NOTIFICATIONS,
 };

@@ -57,8 +57,7 @@ function* commandsThatClearTheWay({ machine, maxFeatureLevel }: Cluster): Genera
   yield { type: 'setBacklogBudget', budgetBytes: PLENTY_BYTES };
   yield { type: 'setMemoryLimits', limits: [{ memberId: 'c1', totalBytes: PLENTY_BYTES, heapBytes: PLENTY_BYTES }] };
   for (const { queue } of machine.queues()) {
-    for (const limitKey of machine.queueKeys.configured(queue, '', Infinity))
-      yield { type: 'resetQueueKey', queue, limitKey };
+    for (const limitKey of [...machine.queueKeys.configured(queue)]) yield { type: 'resetQueueKey', queue, limitKey };
     yield { type: 'resetQueue', queue, ifRevision: undefined };
   }
   for (const workerId of [LAUNCHER, ...machine.claimedPods().map((pod) => pod.workerId)]) {

@@ -7,6 +7,7 @@ import type {
   RetryJob,
   TriggerSchedule,
 } from '../../model/commands/commands.js';
+import type { LimitCommand, PauseLimit, SetLimitKey } from '../../model/commands/limit-commands.js';
 import type { SetQueueKey } from '../../model/commands/queue-key-commands.js';
 import type { AuditEvent, AuditSubject } from '../../model/records/cluster/audit.js';
 import { excerpt } from '../../model/records/workflows/result-values.js';
@@ -54,6 +55,22 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     }
     case 'resetQueueKey':
       return auditEvent('queue', command.queue, 'key reset', given({ key: command.limitKey }));
+    case 'setLimit':
+      return limitEvent(command, 'set', given({ queues: command.settings.queues.join(' ') }));
+    case 'pauseLimit':
+      return limitEvent(command, command.paused ? 'paused' : 'resumed', pauseDetail(command));
+    case 'resetLimit':
+      return limitEvent(command, 'reset');
+    case 'deleteLimit':
+      return limitEvent(command, 'deleted');
+    case 'setLimitKey':
+      return limitEvent(command, 'key set', keyLimitsDetail(command));
+    case 'pauseLimitKey': {
+      const { limitKey, paused, forMs, reason } = command;
+      return limitEvent(command, paused ? 'key paused' : 'key resumed', given({ key: limitKey, forMs, reason }));
+    }
+    case 'resetLimitKey':
+      return limitEvent(command, 'key reset', given({ key: command.limitKey }));
     case 'redriveQueue':
       return auditEvent('queue', command.queue, 'redriven');
     case 'setSchedule':
@@ -158,6 +175,10 @@ function auditEvent(subject: AuditSubject, target: string, action: string, detai
   return { subject, target, action, detail };
 }
 
+function limitEvent({ name }: LimitCommand, action: string, detail = ''): AuditEvent {
+  return auditEvent('queue', `limit ${name}`, action, detail);
+}
+
 /** Describes the date and the parameters that a caller gave, such as `date 2026-12-20, region="eu"`. */
 function valuesText({ date, params = {} }: Pick<TriggerSchedule, 'date' | 'params'>): string {
   const values = Object.keys(params)
@@ -171,11 +192,11 @@ function given(values: Readonly<Record<string, string | number | undefined>>): s
   return present.map(([name, value]) => `${name} ${String(value)}`).join(', ');
 }
 
-function keyLimitsDetail({ limitKey, limits: { maxRunning, rate } }: SetQueueKey): string {
+function keyLimitsDetail({ limitKey, limits: { maxRunning, rate } }: SetQueueKey | SetLimitKey): string {
   return given({ key: limitKey, maxRunning, rate: rate && `${rate.tokens}/${rate.perMs}ms/${rate.burst}` });
 }
 
-function pauseDetail({ reason, forMs }: PauseQueue): string {
+function pauseDetail({ reason, forMs }: PauseQueue | PauseLimit): string {
   return forMs === undefined ? reason : given({ forMs, reason });
 }
 

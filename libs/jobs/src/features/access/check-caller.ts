@@ -1,4 +1,5 @@
 import type { Command } from '../../model/commands/commands.js';
+import { isLimitCommand } from '../../model/commands/limit-commands.js';
 import { WORKER_TOKEN_CHANGE_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { queuesOfSpec, allStepsOf } from '../../model/records/workflows/step-graph.js';
@@ -33,6 +34,8 @@ export function checkCaller(
   if (token === undefined && (state.access.mode === 'tokens' || caller?.needsToken)) return { code: 'tokenInvalid' };
   if (isOfWorker) return checkWorker(state, command, caller?.tokenId);
   if (token === undefined || token.queues.length === 0) return undefined;
+  const limit = isLimitCommand(command) ? state.limits.find(command.name) : undefined;
+  if (limit?.queues.some((queue) => !coversQueue(token, queue))) return { code: 'limitNotCovered', name: limit.name };
   const queues = [...queuesOf(state, command), ...queuesOfUpstreams(state, command)];
   const queue = queues.find((it) => it !== undefined && !coversQueue(token, it));
   return queue === undefined ? undefined : { code: 'wrongQueue', queue };
@@ -83,6 +86,7 @@ function isSameSignIn({ access }: JobsState, leftTokenId = '', rightTokenId = ''
 /** Returns all queues that a command touches, either by name or through the jobs and schedules that it changes. */
 function queuesOf(state: JobsState, command: Command): readonly (string | undefined)[] {
   if (command.type === 'deleteJob') return command.queues;
+  if (command.type === 'setLimit') return command.settings.queues;
   if (command.type === 'setSecret' || command.type === 'deleteSecret' || command.type === 'rekeySecret') {
     // Whoever may change a secret's queues can obtain its value, so the token must cover the present ones too.
     const wanted = command.type === 'setSecret' ? command.queues : undefined;

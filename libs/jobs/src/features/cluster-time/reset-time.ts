@@ -4,6 +4,7 @@ import { shortenWaits } from '../../life-cycle/shorten-waits.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import type { Limiter } from '../../model/tables/queues/limiter.js';
 import type { TimedPause } from '../../model/tables/queues/queue-setup.js';
 import { restartRates } from './restart-rates.js';
 import { restartSchedules } from './restart-schedules.js';
@@ -59,17 +60,18 @@ function rewindHold({ hold, held }: JobsState, timeMs: number): void {
 }
 
 /** A timed pause keeps the time that it had left. */
-function rewindTimedPauses({ queues, keySetups, timeMs }: JobsState, abandonedMs: number): void {
+function rewindTimedPauses(state: JobsState, abandonedMs: number): void {
+  const { setups, keySetups, timeMs } = state;
   const rewound = ({ untilMs, reason }: TimedPause) => ({
     untilMs: timeMs + Math.max(1, untilMs - abandonedMs),
     reason,
   });
-  for (const { queue, timedPause, keys } of queues.setupRecords()) {
-    const known = queues.ensure(queue);
-    if (timedPause) queues.setTimedPause(known, rewound(timedPause), timeMs);
-    for (const { key, settings } of keys.ascending()) {
+  for (const setup of state.allSetups()) {
+    const limiter = state.limiterOf(setup.queue) as Limiter;
+    if (setup.timedPause) setups.setTimedPause(setup, rewound(setup.timedPause), timeMs);
+    for (const { key, settings } of setup.keys.ascending()) {
       if (settings.timedPause)
-        keySetups.set(known, key, { ...settings, timedPause: rewound(settings.timedPause) }, timeMs);
+        keySetups.set(limiter, key, { ...settings, timedPause: rewound(settings.timedPause) }, timeMs);
     }
   }
 }

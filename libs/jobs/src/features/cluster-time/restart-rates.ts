@@ -9,17 +9,17 @@ import type { Sweep } from '../../model/records/jobs/sweep.js';
  * its keys, so a sweep fills those.
  */
 export function restartRates(state: JobsState): void {
-  const setups = state.queues.setupRecords().sort((left, right) => compareText(left.queue, right.queue));
+  const setups = state.allSetups().sort((left, right) => compareText(left.queue, right.queue));
   for (const setup of setups) {
-    state.queues.restartRate(setup, state.timeMs);
-    const keyCount = state.queues.find(setup.queue)?.rates?.size ?? 0;
+    state.setups.restartRate(setup, state.timeMs);
+    const keyCount = state.limiterOf(setup.queue)?.rates?.size ?? 0;
     if (keyCount > 0) saveNextShard(state, setup.queue, 0);
   }
 }
 
 /** Visits whole shards of a queue's keys, because the order within a shard differs between replicas. */
 export function restartKeyRatesSlice(state: JobsState, { name, nextShard = 0 }: Sweep): void {
-  const rates = state.queues.find(name)?.rates;
+  const rates = state.limiterOf(name)?.rates;
   let shard = nextShard;
   for (let visited = 0; shard < SHARDS && visited < state.options.maxJobsPerSlice; shard += 1) {
     visited += rates?.restartShard(shard, state.timeMs) ?? 0;
@@ -27,8 +27,8 @@ export function restartKeyRatesSlice(state: JobsState, { name, nextShard = 0 }: 
   saveNextShard(state, name, shard);
 }
 
-function saveNextShard(state: JobsState, queue: string, nextShard: number): void {
-  const task = { action: 'restartRates', name: queue } as const;
+function saveNextShard(state: JobsState, setupId: string, nextShard: number): void {
+  const task = { action: 'restartRates', name: setupId } as const;
   const known = state.sweeps.get(sweepKey(task));
   if (known !== undefined) state.sweeps.delete(known);
   if (nextShard < SHARDS) state.sweeps.set({ order: state.nextOrder(), ...task, remaining: NO_JOBS, nextShard });

@@ -3,6 +3,7 @@ import { HashLanes } from '../../record-declarations/hash-lanes.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { jobSpec } from '../../model/records/jobs/job.js';
 import { notificationSpec } from '../../model/records/cluster/notification.js';
+import { limitSettings } from '../../model/records/queues/limit.js';
 import { queueSettings } from '../../model/records/queues/queue.js';
 import { scheduleRules } from '../../model/records/schedules/schedule.js';
 import { workdaysSpec } from '../../model/records/schedules/workdays.js';
@@ -27,6 +28,10 @@ function mixDefinition(lanes: HashLanes, state: JobsState, { kind, name }: Defin
     }
     case 'queue':
       return queueSettings.mix(lanes, settingsOf(state, name));
+    case 'limit': {
+      const limit = state.limits.find(name);
+      return limit && limitSettings.mix(lanes, limit.settings);
+    }
     case 'notification': {
       const notification = state.notifications.get(name);
       return notification && notificationSpec.mix(lanes, notification.spec);

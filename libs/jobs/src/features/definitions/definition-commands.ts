@@ -2,14 +2,15 @@ import { unreachable } from '@synod/base';
 import type { Command } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { isSameNotification } from '../../services/notifications/handlers.js';
+import { limitSettings } from '../../model/records/queues/limit.js';
 import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queues/queue.js';
 import { isSameSchedule } from '../schedules/handlers.js';
 import { workdaysSpec } from '../../model/records/schedules/workdays.js';
 import { definitionKey } from '../../model/records/cluster/definition.js';
 import type { DefinitionId } from '../../model/records/cluster/definition.js';
 
-const SETTERS = ['setWorkdays', 'setQueue', 'setNotification', 'setSchedule'] as const;
-const DELETERS = ['deleteWorkdays', 'resetQueue', 'deleteNotification', 'deleteSchedule'] as const;
+const SETTERS = ['setWorkdays', 'setQueue', 'setLimit', 'setNotification', 'setSchedule'] as const;
+const DELETERS = ['deleteWorkdays', 'resetQueue', 'deleteLimit', 'deleteNotification', 'deleteSchedule'] as const;
 const TYPES: ReadonlySet<string> = new Set([...SETTERS, ...DELETERS]);
 
 export type SetDefinition = Extract<Command, { readonly type: (typeof SETTERS)[number] }>;
@@ -33,6 +34,9 @@ export function definitionIdOf(command: DefinitionCommand): DefinitionId {
     case 'setQueue':
     case 'resetQueue':
       return { kind: 'queue', name: command.queue };
+    case 'setLimit':
+    case 'deleteLimit':
+      return { kind: 'limit', name: command.name };
     case 'setNotification':
     case 'deleteNotification':
       return { kind: 'notification', name: command.name };
@@ -52,6 +56,8 @@ export function isDefined(state: JobsState, id: DefinitionId): boolean {
     case 'queue':
       if (state.applied.get(definitionKey(id)) !== undefined) return true;
       return !queueSettings.equal(settingsOf(state, id.name), NO_QUEUE_SETTINGS);
+    case 'limit':
+      return state.limits.find(id.name) !== undefined;
     case 'notification':
       return state.notifications.get(id.name) !== undefined;
     case 'schedule':
@@ -70,6 +76,10 @@ export function isInPlace(state: JobsState, command: SetDefinition): boolean {
     }
     case 'setQueue':
       return queueSettings.equal(settingsOf(state, command.queue), command.settings);
+    case 'setLimit': {
+      const known = state.limits.find(command.name);
+      return known !== undefined && limitSettings.equal(known.settings, command.settings);
+    }
     case 'setNotification': {
       const known = state.notifications.get(command.name);
       return known !== undefined && isSameNotification(known, command);

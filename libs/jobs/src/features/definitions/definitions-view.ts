@@ -1,6 +1,7 @@
 import { unreachable } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
 import { MAX_NOTIFICATIONS } from '../../services/notifications/handlers.js';
+import { MAX_NAMED_LIMITS } from '../../model/records/queues/limit.js';
 import { MAX_WORKDAY_SETS } from '../../model/records/schedules/workdays.js';
 import type { DefinitionCommand } from './definition-commands.js';
 import { judgeDefinition } from './judge.js';
@@ -44,6 +45,8 @@ function capacityOf(state: JobsState, kind: DefinitionKind): DefinitionCapacity 
       return { used: state.workdays.size, limit: MAX_WORKDAY_SETS };
     case 'queue':
       return { used: state.queues.setupCount, limit: state.options.maxQueues };
+    case 'limit':
+      return { used: state.limits.size, limit: MAX_NAMED_LIMITS };
     case 'notification':
       return { used: state.notifications.size, limit: MAX_NOTIFICATIONS };
     case 'schedule':

@@ -17,6 +17,11 @@ const SETTERS: Record<DefinitionKind, (version: number) => SetDefinition> = {
     settings: { ...NO_QUEUE_SETTINGS, maxRunning },
     ifRevision: undefined,
   }),
+  limit: (maxRunning) => ({
+    type: 'setLimit',
+    name: 'a',
+    settings: { queues: ['a'], maxRunning, maxRunningPerKey: 0 },
+  }),
   notification: (version) => ({
     type: 'setNotification',
     name: 'a',
@@ -29,6 +34,7 @@ const SETTERS: Record<DefinitionKind, (version: number) => SetDefinition> = {
 const DELETERS: Record<DefinitionKind, DeleteDefinition> = {
   workdays: { type: 'deleteWorkdays', name: 'a' },
   queue: { type: 'resetQueue', queue: 'a', ifRevision: undefined },
+  limit: { type: 'deleteLimit', name: 'a', force: false },
   notification: { type: 'deleteNotification', name: 'a' },
   schedule: { type: 'deleteSchedule', scheduleId: 'a' },
 };
@@ -66,7 +72,7 @@ describe.each(DEFINITION_KINDS)('an applied definition of the kind %s', (kind) =
     expect(apply(version(1), { ifRevision: 0 })).toBe('created');
     const before = revision();
     expect(apply(version(1), { ifRevision: 0 })).toBe('unchanged');
-    expect([revision(), auditDetails()]).toEqual([before, ['by apply, set red']]);
+    expect([revision(), auditDetails()]).toEqual([before, [expect.stringMatching(/by apply, set red$/)]]);
   });
 
   it('keeps its set through an edit, which only force overwrites or prunes', () => {

@@ -1,6 +1,7 @@
 import type { Command } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
+import { withoutLimits } from '../../model/records/queues/limit.js';
 import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import { changesAtMostKey, definitionIdOf, isDeletion } from './definition-commands.js';
 import type { DefinitionCommand } from './definition-commands.js';
@@ -53,8 +54,9 @@ function applyDefinition(state: JobsState, command: DefinitionCommand, terms: Ap
     const reply = handle(keepingPause(state, command));
     if (reply.type === 'refused') return reply;
   }
-  if (command.type === 'setQueue' && action === 'create' && terms.pausesQueue) {
-    handle({ type: 'pauseQueue', queue: command.queue, paused: true, reason: '' });
+  if (action === 'create' && terms.pausesQueue) {
+    if (command.type === 'setQueue') handle({ type: 'pauseQueue', queue: command.queue, paused: true, reason: '' });
+    if (command.type === 'setLimit') handle({ type: 'pauseLimit', name: command.name, paused: true, reason: '' });
   }
   if (action === 'delete' && known !== undefined) state.applied.delete(known);
   else {
@@ -72,8 +74,10 @@ function refusalOf({ action, conflict, revision }: Judgement, terms: ApplyTerms)
   return terms.force && !isForeignDeletion ? undefined : { code: 'definitionConflict', conflict };
 }
 
-/** Resetting a queue would resume it, so a paused queue that is pruned only loses its settings. */
+/** Pruning must resume nothing, so a paused queue or named limit only loses its limits. */
 function keepingPause(state: JobsState, command: DefinitionCommand): Command {
+  const limit = command.type === 'deleteLimit' ? state.limits.find(command.name) : undefined;
+  if (limit?.setup.isPaused) return { type: 'setLimit', name: limit.name, settings: withoutLimits(limit) };
   if (command.type !== 'resetQueue' || state.queues.block(command.queue, state.timeMs) !== 'queuePaused')
     return command;
   return { type: 'setQueue', queue: command.queue, settings: NO_QUEUE_SETTINGS, ifRevision: undefined };

@@ -39,8 +39,8 @@ export function assignOnSubmission(state: JobsState, entry: EntryContext): void 
 }
 
 /**
- * Whether another job that its queue allows to start is in the same queue, or could run on the same worker. Only the
- * planner can decide between the two. That also covers a job for which the worker is held.
+ * Whether another job that its queue allows to start is in the same queue or named limit, or could run on the same
+ * worker. Only the planner can decide between the two. That also covers a job for which the worker is held.
  */
 function hasRival(state: JobsState, entry: EntryContext, job: JobEntry, worker: WorkerDescription): boolean {
   for (const other of state.jobs.ready.classes()) {
@@ -48,6 +48,7 @@ function hasRival(state: JobsState, entry: EntryContext, job: JobEntry, worker: 
     if (isJobAlone || state.queues.block(other.queue, entry.timeMs) !== undefined) continue;
     if (VALUES_LABEL in other.workerLabels && !state.valueStore.record?.available) continue;
     if (other.queue === job.terms.queue || workerFits(worker, other)) return true;
+    if (state.queues.of(job).sharesLimitWith(other.queue)) return true;
   }
   return false;
 }

@@ -18,7 +18,7 @@ export function setQueue(state: JobsState, entry: EntryContext, command: SetQueu
   const before = known.setup?.settings ?? NO_QUEUE_SETTINGS;
   state.queues.set(known, copyOfSettings(command.settings), entry.timeMs);
   reindexIfNeeded(state, entry, known, before);
-  return changed(entry, known);
+  return queueChanged(entry, known);
 }
 
 /**
@@ -39,7 +39,7 @@ export function pauseQueue(state: JobsState, entry: EntryContext, command: Pause
   } else if (entry.timeMs + forMs > (setup?.timedPause?.untilMs ?? 0)) {
     state.queues.setTimedPause(known, { untilMs: entry.timeMs + forMs, reason }, entry.timeMs);
   }
-  return changed(entry, known);
+  return queueChanged(entry, known);
 }
 
 /** Ends the queue's timed pause, if it has one. A manual pause stays. */
@@ -47,7 +47,7 @@ export function endTimedPause(state: JobsState, entry: EntryContext, queue: stri
   const known = state.queues.find(queue);
   if (known?.setup?.timedPause === undefined) return;
   state.queues.setTimedPause(known, undefined, entry.timeMs);
-  changed(entry, known);
+  queueChanged(entry, known);
 }
 
 export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRevision }: ResetQueue): StoredReply {
@@ -62,7 +62,7 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
   const before = known.setup.settings;
   state.queues.reset(known, entry.timeMs);
   reindexIfNeeded(state, entry, known, before);
-  return changed(entry, known);
+  return queueChanged(entry, known);
 }
 
 function refusalOf(state: JobsState, queue: string, ifRevision: number | undefined): StoredReply | undefined {
@@ -76,7 +76,8 @@ function refusalOf(state: JobsState, queue: string, ifRevision: number | undefin
   return isFull ? { type: 'refused', refusal: { code: 'tooManyQueues', limit: maxQueues } } : undefined;
 }
 
-function changed(entry: EntryContext, { queue, setup }: QueueEntry): StoredReply {
+/** Emits the event for a change of the queue, or of one of its named limits, and returns the reply. */
+export function queueChanged(entry: EntryContext, { queue, setup }: QueueEntry): StoredReply {
   const revision = setup?.revision ?? 0;
   entry.events.push({ type: 'queueChanged', queue, revision, paused: setup?.paused ?? false });
   return { type: 'queueChanged', revision };

@@ -1,3 +1,4 @@
+import type { LimitKeyCommand, PauseLimitKey, SetLimitKey } from '../../model/commands/limit-commands.js';
 import type { PauseQueueKey, QueueKeyCommand, SetQueueKey } from '../../model/commands/queue-key-commands.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -6,28 +7,38 @@ import { KEY_SETTINGS_SHARE_OF_QUEUE, keyLimits } from '../../model/records/queu
 import type { QueueSettings } from '../../model/records/queues/queue.js';
 import { isKeyPaused, NO_KEY_SETTINGS } from '../../model/tables/queues/key-setup.js';
 import type { KeySettings, KeySetup } from '../../model/tables/queues/key-setup.js';
+import type { Limiter } from '../../model/tables/queues/limiter.js';
 import type { QueueSetup } from '../../model/tables/queues/queue-setup.js';
 import { copyOfRate } from './copy-settings.js';
 
-/** Sets, pauses, resumes or resets one limit key. The reply has the revision of the key's limits. */
+type KeyCommand = QueueKeyCommand | LimitKeyCommand;
+
 export function changeQueueKey(state: JobsState, entry: EntryContext, command: QueueKeyCommand): StoredReply {
-  const { queue, limitKey } = command;
+  const { queue } = command;
   const known = state.queues.find(queue);
-  if (!known?.setup?.settings.maxRunningPerKey) return { type: 'refused', refusal: { code: 'keysNotTracked', queue } };
-  const before = known.setup.settingsOfKey(limitKey);
-  const refusal = staleRevision(before, command) ?? lackOfRoom(state, known.setup, before, command);
+  if (!known?.setup?.allowsKeySettings) return { type: 'refused', refusal: { code: 'keysNotTracked', queue } };
+  return changeKey(state, entry, known, command);
+}
+
+/**
+ * Sets, pauses, resumes or resets one limit key of a queue or named limit that allows keys to have settings. The reply
+ * has the revision of the key's limits.
+ */
+export function changeKey(state: JobsState, entry: EntryContext, limiter: Limiter, command: KeyCommand): StoredReply {
+  const { limitKey } = command;
+  const setup = limiter.setup as QueueSetup;
+  const before = setup.settingsOfKey(limitKey);
+  const refusal = staleRevision(before, command) ?? lackOfRoom(state, setup, before, command);
   if (refusal !== undefined) return { type: 'refused', refusal };
   const after = changedSettings(state, entry, before, command);
-  state.keySetups.set(known, limitKey, after, entry.timeMs);
+  state.keySetups.set(limiter, limitKey, after, entry.timeMs);
   return { type: 'queueChanged', revision: after.revision };
 }
 
 /** Ends a key's timed pause, and leaves a manual pause. Returns how many of the key's jobs may start now. */
 export function endTimedKeyPause(state: JobsState, entry: EntryContext, { queue, key, settings }: KeySetup): number {
   entry.subject = `queue ${queue}`;
-  const known = state.queues.ensure(queue);
-  state.keySetups.set(known, key, withoutTimedPause(settings), entry.timeMs);
-  return known.keys?.groupOf(key)?.open.size ?? 0;
+  return state.keySetups.set(state.limiterOf(queue) as Limiter, key, withoutTimedPause(settings), entry.timeMs);
 }
 
 /** Returns a refusal if a queue with these settings would no longer track the keys that have settings of their own. */
@@ -40,41 +51,38 @@ export function refusalOfUntracking(
   return count > 0 && settings.maxRunningPerKey === 0 ? { code: 'keysHaveSettings', queue, count } : undefined;
 }
 
-function staleRevision({ revision }: KeySettings, command: QueueKeyCommand): CommandRefusal | undefined {
-  const expected = command.type === 'setQueueKey' ? command.ifRevision : undefined;
+function staleRevision({ revision }: KeySettings, command: KeyCommand): CommandRefusal | undefined {
+  const expected = 'limits' in command ? command.ifRevision : undefined;
   return expected === undefined || expected === revision ? undefined : { code: 'revisionMismatch', revision };
 }
 
 function lackOfRoom(
   { keySetups, options }: JobsState,
-  { queue, keys }: QueueSetup,
+  { keys }: QueueSetup,
   before: KeySettings,
-  command: QueueKeyCommand,
+  command: KeyCommand,
 ): CommandRefusal | undefined {
   if (before.revision > 0 || isKeyPaused(before) || !addsSetting(command)) return undefined;
   const limitOfQueue = Math.floor(options.maxKeySettings * KEY_SETTINGS_SHARE_OF_QUEUE);
-  if (keys.size >= limitOfQueue) return { code: 'tooManyKeySettings', limit: limitOfQueue, queue };
+  if (keys.size >= limitOfQueue) {
+    const owner = 'queue' in command ? { queue: command.queue } : { limitName: command.name };
+    return { code: 'tooManyKeySettings', limit: limitOfQueue, ...owner };
+  }
   const limit = options.maxKeySettings;
   return keySetups.size >= limit ? { code: 'tooManyKeySettings', limit } : undefined;
 }
 
-function addsSetting(command: QueueKeyCommand): boolean {
-  if (command.type === 'setQueueKey')
-    return command.limits.maxRunning !== undefined || command.limits.rate !== undefined;
-  return command.type === 'pauseQueueKey' && command.paused && command.forMs !== 0;
+function addsSetting(command: KeyCommand): boolean {
+  if ('limits' in command) return command.limits.maxRunning !== undefined || command.limits.rate !== undefined;
+  return 'paused' in command && command.paused && command.forMs !== 0;
 }
 
-function changedSettings(
-  state: JobsState,
-  entry: EntryContext,
-  before: KeySettings,
-  command: QueueKeyCommand,
-): KeySettings {
-  if (command.type === 'setQueueKey') return withLimits(state, before, command);
-  return command.type === 'pauseQueueKey' ? withPause(before, command, entry.timeMs) : NO_KEY_SETTINGS;
+function changedSettings(state: JobsState, entry: EntryContext, before: KeySettings, command: KeyCommand): KeySettings {
+  if ('limits' in command) return withLimits(state, before, command);
+  return 'paused' in command ? withPause(before, command, entry.timeMs) : NO_KEY_SETTINGS;
 }
 
-function withLimits(state: JobsState, before: KeySettings, command: SetQueueKey): KeySettings {
+function withLimits(state: JobsState, before: KeySettings, command: SetQueueKey | SetLimitKey): KeySettings {
   const { maxRunning, rate } = command.limits;
   const limits = { ...(maxRunning !== undefined && { maxRunning }), ...(rate && { rate: copyOfRate(rate) }) };
   if (keyLimits.equal(limits, before.limits)) return before;
@@ -82,7 +90,11 @@ function withLimits(state: JobsState, before: KeySettings, command: SetQueueKey)
 }
 
 /** Returns a key's settings after a pause or a resumption. A new timed pause never shortens the key's current one. */
-function withPause(before: KeySettings, { paused, reason, forMs }: PauseQueueKey, timeMs: number): KeySettings {
+function withPause(
+  before: KeySettings,
+  { paused, reason, forMs }: PauseQueueKey | PauseLimitKey,
+  timeMs: number,
+): KeySettings {
   if (!paused) return { limits: before.limits, revision: before.revision };
   if (forMs === undefined) return { ...before, manualPause: { reason } };
   if (forMs === 0) return withoutTimedPause(before);

@@ -72,7 +72,7 @@ describe("a key's own limits", () => {
     driver.command({ type: 'resetQueueKey', ...KEY });
     expect(driver.startAll()).toBe('a');
     expect(driver.storesBuckets).toBe(false);
-    expect(driver.machine.queueKeys.configured('default', '', 10)).toEqual([]);
+    expect([...driver.machine.queueKeys.configured('default')]).toEqual([]);
   });
 
   it('are refused if another revision is expected', () => {
@@ -100,7 +100,7 @@ describe('a paused key', () => {
     expect(driver.startAll()).toBe('');
     driver.pass(1);
     expect(driver.startAll()).toBe('a');
-    expect(driver.machine.queueKeys.configured('default', '', 10)).toEqual([]);
+    expect([...driver.machine.queueKeys.configured('default')]).toEqual([]);
   });
 
   it('stays paused manually when a timed pause ends or its limits are replaced', () => {

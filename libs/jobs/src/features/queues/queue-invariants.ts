@@ -38,14 +38,15 @@ export function checkQueues(state: JobsState): void {
     assert(sweep?.remaining === entry.unindexed, 'J6 a sweep will index the jobs that are left', () => entry.queue);
     const expectedSize = entry.counts.ready + entry.running;
     assert(entry.readyOrActive.size === expectedSize, 'J6 a queue lists no other jobs', () => entry.queue);
-    const isNeeded = counted.has(entry.queue) || entry.setup !== undefined || sweep !== undefined;
+    const isNeeded =
+      counted.has(entry.queue) || entry.setup !== undefined || entry.limits.length > 0 || sweep !== undefined;
     assert(isNeeded, 'J11 an empty queue is none', () => entry.queue);
     const setup = entry.setup;
     entry.rates?.check();
     entry.turns?.check(entry.counts.ready - countWithheld(state, entry));
     assert(entry.isFair === (entry.turns !== undefined), 'J6 keys take turns in a fair queue', () => entry.queue);
     assert(
-      entry.limitsKeys === (entry.keys !== undefined),
+      entry.groupsKeys === (entry.keys !== undefined),
       'J11 keys are grouped while there is a limit',
       () => entry.queue,
     );
@@ -58,7 +59,7 @@ export function checkQueues(state: JobsState): void {
 
 /** Counts the queue's ready jobs that the planner is not offered, because they are parked or not indexed yet. */
 export function countWithheld({ jobs }: JobsState, entry: QueueEntry): number {
-  let count = entry.keys?.waiting ?? 0;
+  let count = entry.keys?.parkedCount ?? 0;
   if (entry.unindexed === undefined) return count;
   for (const handle of entry.readyOrActive.ascending()) {
     const job = jobs.store.peek(handle);
@@ -104,6 +105,7 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
   }
   const groups = new Map(keys.groups());
   assert(groups.size === counted.size, 'J11 the groups are those of the jobs', () => queue);
+  let parkedCount = 0;
   let waiting = 0;
   for (const [key, { active, open, parked }] of counted) {
     const at = () => `${queue} ${key}`;
@@ -112,7 +114,8 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
     assert(group.parked.size === parked.length, 'J11 parked jobs are counted', at);
     const knowsClasses = [...open, ...parked].every((job) => keys.classes.of(job.handle) === job.classKey);
     assert(knowsClasses, 'J11 a group knows the classes of its jobs', at);
-    const room = keys.room(key, active);
+    const keyRoom = keys.room(key, active);
+    const room = Math.min(keyRoom, keys.maxOffered);
     assert(open.length <= room, 'J11 no more jobs of a key are open than may start', at);
     assert(parked.length === 0 || open.length === room, 'J11 a job of a key is parked only when it must be', at);
     for (const waits of parked) {
@@ -122,7 +125,8 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
         at,
       );
     }
-    waiting += parked.length;
+    parkedCount += parked.length;
+    waiting += Math.max(0, open.length + parked.length - keyRoom);
   }
-  assert(waiting === keys.waiting, 'J11 parked jobs are counted', () => queue);
+  assert(parkedCount === keys.parkedCount && waiting === keys.waiting, 'J11 parked jobs are counted', () => queue);
 }

@@ -12,7 +12,10 @@ import type { EntryContext } from '../../model/entry-context.js';
 
 /** Starts re-indexing a queue if its settings, which have just replaced `before`, need other indexes. */
 export function reindexIfNeeded(state: JobsState, entry: EntryContext, queue: QueueEntry, before: QueueSettings): void {
-  if (needSameIndexes(before, queue.setup?.settings ?? NO_QUEUE_SETTINGS)) return;
+  if (!needSameIndexes(before, queue.setup?.settings ?? NO_QUEUE_SETTINGS)) reindex(state, entry, queue);
+}
+
+export function reindex(state: JobsState, entry: EntryContext, queue: QueueEntry): void {
   queue.clearIndexes();
   reindexSlice(state, entry, queue);
 }
@@ -23,7 +26,7 @@ export function reindexSlice(state: JobsState, entry: EntryContext, queue: Queue
   state.queues.dropIfEmpty(queue);
 }
 
-function needSameIndexes(before: QueueSettings, after: QueueSettings): boolean {
+export function needSameIndexes(before: QueueSettings, after: QueueSettings): boolean {
   return (
     before.maxRunningPerKey === after.maxRunningPerKey &&
     queueSettings.fields.ratePerKey.equal(before.ratePerKey, after.ratePerKey) &&

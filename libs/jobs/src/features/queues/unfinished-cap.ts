@@ -7,6 +7,7 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { queuesOfSpec } from '../../model/records/workflows/step-graph.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
+import type { QueueSetup } from '../../model/tables/queues/queue-setup.js';
 
 // Replies are part of the replicated state, so changing these bounds needs a new feature level.
 const MIN_RETRY_AFTER_MS = 1_000;
@@ -51,9 +52,14 @@ export function refuseOverCaps(state: JobsState, specs: Iterable<JobSpec>, uncou
  * Estimates how soon `excess` jobs of the queue can have finished. The duration of jobs is unknown, so only a pause or
  * a rate limit makes the wait longer than the minimum.
  */
-function estimateWaitMs({ setup, running }: QueueEntry, excess: number, timeMs: number): number {
+function estimateWaitMs({ setup, limits, running }: QueueEntry, excess: number, timeMs: number): number {
   const neededStarts = excess - running;
   if (setup === undefined || neededStarts <= 0) return MIN_RETRY_AFTER_MS;
+  const setups = [setup, ...limits.map((limit) => limit.setup)];
+  return Math.max(...setups.map((each) => waitForStartsMs(each, neededStarts, timeMs)));
+}
+
+function waitForStartsMs(setup: QueueSetup, neededStarts: number, timeMs: number): number {
   if (setup.paused) return MAX_RETRY_AFTER_MS;
   const { rate } = setup;
   if (rate === undefined) return MIN_RETRY_AFTER_MS;

@@ -15,6 +15,7 @@ import { reservedFor } from '../../life-cycle/reserved-keys.js';
 import { answersRecalls, hasPlainQueue, isRecallable } from '../../services/placement/prefetch.js';
 import { hasRival, isBeingRecalled, lastOfEachLine } from '../../services/placement/prefetch-order.js';
 import { namedAncestorsOf } from '../../model/records/workflows/workflow.js';
+import { isPauseBlock } from '../../model/records/queues/queue.js';
 import { isStopping } from '../../model/records/jobs/phase.js';
 
 /**
@@ -77,7 +78,7 @@ export function recallAfterCommand(state: JobsState, entry: EntryContext, comman
   if (prefetched.isEmpty) return;
   if (command.type === 'fenceWrite') return repeatOpenRecalls(state, entry);
   const { ready } = state.jobs;
-  const subjects = subjectsOf(command, entry.events.slice(firstEvent));
+  const subjects = subjectsOf(state, command, entry.events.slice(firstEvent));
   if (subjects === undefined && ready.grown.size === 0) return;
   for (const worker of prefetched.workers()) {
     if (!answersRecalls(state.featureLevel, worker.description)) continue;
@@ -105,8 +106,10 @@ interface Subjects {
   readonly jobIds: ReadonlySet<JobId>;
 }
 
-function subjectsOf(command: Command, events: readonly JobEvent[]): Subjects | undefined {
-  const queues: string[] = [];
+function subjectsOf(state: JobsState, command: Command, events: readonly JobEvent[]): Subjects | undefined {
+  // A change of one key has no event. In a named limit, it may be the first limit that applies to the key's jobs.
+  const changesKey = command.type === 'setLimitKey' || command.type === 'pauseLimitKey';
+  const queues = changesKey ? [...(state.limits.find(command.name)?.queues ?? [])] : [];
   // A repeated cordon or cancellation has no event, but its answer promises as much as the first one.
   const workerIds = command.type === 'setWorkerScheduling' ? [command.workerId] : [];
   const jobIds = command.type === 'cancelJob' ? [command.jobId] : [];
@@ -124,7 +127,7 @@ function isStopped(state: JobsState, job: JobEntry, worker: WorkerEntry, subject
   if (isWithin(state, job, subjects.jobIds) && (isStopping(job) || state.parents.willCancel(job))) return true;
   const { queue } = job.terms;
   if (!subjects.queues.has(queue)) return false;
-  return !hasPlainQueue(state, job) || state.queues.block(queue, state.timeMs) === 'queuePaused';
+  return !hasPlainQueue(state, job) || isPauseBlock(state.queues.block(queue, state.timeMs));
 }
 
 /** Whether the job, or a workflow or array above it, is among `jobIds`. */

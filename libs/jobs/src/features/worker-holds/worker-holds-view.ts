@@ -1,6 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { ISOLATION_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { isPauseBlock } from '../../model/records/queues/queue.js';
 import { specToPlace, VALUES_LABEL } from '../../model/records/journals/journal-needs.js';
 import { readyJob } from '../../model/tables/queues/ready-index.js';
 import type { ReadyJob } from '../../model/tables/queues/ready-view.js';
@@ -64,7 +65,7 @@ function contenderOf(state: JobsState, jobId: JobId): Contender | undefined {
   const spec = specToPlace(job);
   if (VALUES_LABEL in spec.workerLabels && !state.valueStore.record?.available) return undefined;
   const block = state.queues.block(spec.queue, state.timeMs);
-  if (block === 'queuePaused') return undefined;
+  if (isPauseBlock(block)) return undefined;
   const maxPriority = state.queues.find(spec.queue)?.setup?.settings.maxPriority ?? Infinity;
   const ready = readyJob(job);
   return {

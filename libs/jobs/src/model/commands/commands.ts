@@ -7,6 +7,7 @@ import { applyTerms } from '../records/cluster/definition.js';
 import { attemptEnd, base64, fencingToken, jobRecord, jobSource, jobSpec, retryAdvice } from '../records/jobs/job.js';
 import { writeJournalCommand } from './journal-commands.js';
 import { deleteSecretCommand, rekeySecretCommand, setSecretCommand } from '../records/secrets/named-secret.js';
+import { LIMIT_COMMANDS } from './limit-commands.js';
 import { NOTIFICATION_COMMANDS } from './notification-commands.js';
 import { POD_COMMANDS } from './pod-commands.js';
 import { QUEUE_KEY_COMMANDS } from './queue-key-commands.js';
@@ -734,6 +735,7 @@ export const COMMANDS = {
   ...POD_COMMANDS,
   fenceWrite: since(18, fenceWrite),
   ...QUEUE_KEY_COMMANDS,
+  ...LIMIT_COMMANDS,
 };
 
 export const command = choice('type', COMMANDS);

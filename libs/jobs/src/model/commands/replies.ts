@@ -48,6 +48,9 @@ const assignmentRefusal = word(
   'queueFull',
   'rateLimited',
   'queueReindexing',
+  'limitPaused',
+  'limitFull',
+  'limitRateLimited',
 );
 export type AssignmentRefusal = ValueOf<typeof assignmentRefusal>;
 
@@ -184,8 +187,21 @@ const commandRefusal = choice('code', {
   keysNotTracked: record({ code: only('keysNotTracked'), queue: text }),
   /** The queue can't lose `maxRunningPerKey`, because `count` of its keys have settings. */
   keysHaveSettings: record({ code: only('keysHaveSettings'), queue: text, count }),
-  /** The cluster, or the queue if it is given, already has `limit` keys with settings. */
-  tooManyKeySettings: record({ code: only('tooManyKeySettings'), limit: count, queue: added(text) }),
+  /** The cluster, or the queue or named limit if one is given, already has `limit` keys with settings. */
+  tooManyKeySettings: record({
+    code: only('tooManyKeySettings'),
+    limit: count,
+    queue: added(text),
+    limitName: added(text, 'limitName'),
+  }),
+  limitUnknown: record({ code: only('limitUnknown'), name: text }),
+  tooManyLimits: record({ code: only('tooManyLimits'), limit: count }),
+  /** The queue is already in `limit` other named limits. */
+  queueInTooManyLimits: record({ code: only('queueInTooManyLimits'), queue: text, limit: count }),
+  /** The named limit can't be deleted without force, because `count` of its keys have settings. */
+  limitHasKeySettings: record({ code: only('limitHasKeySettings'), name: text, count }),
+  /** The named limit has a queue that the caller's token doesn't cover. That queue's name is not revealed. */
+  limitNotCovered: record({ code: only('limitNotCovered'), name: text }),
   /** The queue has `unfinished` jobs, and `adding` more would exceed its `maxUnfinished`, which is `limit`. */
   queueCapReached: record({
     code: only('queueCapReached'),

@@ -242,6 +242,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a wait can win a race against a durable step',
       'a handler can have as many calls open as it may start',
       'a submission is not merged into a job of another handler',
+      'named limits, which span queues',
       'a near miss of an unquoted value fails a condition, and an empty result equals ""',
     ],
   },
@@ -564,6 +565,8 @@ export const OTHER_HANDLERS_LEVEL = 19;
 
 /** The feature level from which a repeated idempotency key matches even if the jobs' limit keys differ. */
 export const IGNORED_LIMIT_KEYS_LEVEL = 19;
+/** The feature level from which several queues can share a named limit. */
+export const NAMED_LIMITS_LEVEL = 19;
 
 /** The feature level from which a step fails if a near miss, such as `True` for `true`, would decide its condition. */
 export const NEAR_MISSES_LEVEL = 19;

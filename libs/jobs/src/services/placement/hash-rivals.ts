@@ -9,7 +9,7 @@ import { workerFits } from './worker-fit.js';
 
 /**
  * Hashes what the planner weighs against some assignments: the first job that is not `reserved` of each class that
- * competes for their queues or workers, and what ranks those queues. In a fair queue, each key's first job counts.
+ * competes for their queues, named limits or workers, and what ranks those queues. In a fair queue, each key's first job counts.
  *
  * The result decides what a log command does. It must not depend on turns, which differ between replicas, and changing
  * it needs a new feature level.
@@ -30,13 +30,17 @@ export function hashRivals(
   const plannedQueues = new Set(planned.map(({ terms }) => terms.queue));
   const workers = [...new Set(assignments.map(({ workerId }) => state.workers.get(workerId)))];
 
+  const limitedQueues = new Set(
+    [...plannedQueues].flatMap((queue) => queues.ensure(queue).limits.flatMap((it) => it.queues)),
+  );
+
   const rivalQueues = new Set(plannedQueues);
   let firstJobsHash = 0;
   for (const readyClass of state.jobs.ready.classes()) {
     const { queue } = readyClass;
     const first = readyClass.ready.firstExcept(takenHandles);
     if (first === undefined || queues.block(queue, state.timeMs) !== undefined) continue;
-    if (!plannedQueues.has(queue)) {
+    if (!plannedQueues.has(queue) && !limitedQueues.has(queue)) {
       const fits = workers.some((worker) => worker !== undefined && workerFits(worker.description, readyClass));
       if (!fits || queues.room(queue, state.timeMs) <= takenFrom(queue).length) continue;
     }
@@ -51,10 +55,11 @@ export function hashRivals(
   hash.flag(queues.isWeighted).flag(state.valueStore.record?.available === true);
   for (const worker of workers) hash.text(worker?.hold?.jobId ?? '');
   for (const name of [...rivalQueues].sort()) {
-    const { setup, turns, running, unindexed } = queues.ensure(name);
+    const { setup, limits, turns, running, unindexed } = queues.ensure(name);
     if (unindexed !== undefined) continue;
     const own = takenFrom(name);
     hash.integer(setup?.revision).integer(turns?.hashFirstJobs(own));
+    for (const limit of limits) hash.integer(limit.setup.revision);
     if (rivalQueues.size === 1) continue;
     hash.flag(queues.room(name, state.timeMs) > own.length);
     if (queues.isWeighted) hash.integer(running + own.length);

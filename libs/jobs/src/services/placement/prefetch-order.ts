@@ -1,6 +1,7 @@
 // A worker that answers recalls prefetches a job only while that job is certain to get the worker's next free slot. The
 // same rule refuses an assignment, and recalls it if another job becomes ready later. See ADR 0026.
 import type { JobsState } from '../../model/jobs-state.js';
+import { isPauseBlock } from '../../model/records/queues/queue.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isAssignedFirst } from '../../model/storage/ordered-jobs.js';
 import type { ReadyClassEntry } from '../../model/tables/queues/ready-index.js';
@@ -62,7 +63,7 @@ export function hasRival(
     const last = other.ready.last();
     if (last === undefined) continue;
     const block = state.queues.block(other.queue, state.timeMs);
-    if (block === 'queuePaused') continue;
+    if (isPauseBlock(block)) continue;
     // As on Redis, a queue whose turn has come waits for the tasks that a Celery worker has prefetched from other queues.
     const isAhead = lineOf(inTurn, other) === line ? isAssignedFirst(other, job) : other.priority > job.priority;
     const comesFirst = (!isPlanned || block !== undefined) && isAhead;

@@ -86,6 +86,7 @@ function hasPlainKey({ terms }: JobEntry): boolean {
 export function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
   const queue = state.queues.find(terms.queue);
   if (terms.limitKey !== undefined && (queue?.limitsKeys || state.featureLevel < KEY_PREFETCH_LEVEL)) return false;
+  for (const limit of queue?.limits ?? []) if (limit.appliesTo(terms.limitKey)) return false;
   const settings = queue?.setup?.settings;
   if (settings !== undefined && (settings.maxRunning > 0 || rateOf(settings) !== undefined)) return false;
   // A prefetched job would take the next free capacity, which may be due to another queue or key.

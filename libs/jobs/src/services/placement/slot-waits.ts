@@ -15,6 +15,8 @@ export interface QueueSlotWaits {
   readonly oldestJobId: JobId;
   /** Leaves out the priority 0. */
   readonly byPriority: ReadonlyMap<number, number>;
+  /** The jobs without a limit key are counted under `undefined`. */
+  readonly byKey: ReadonlyMap<string | undefined, number>;
 }
 
 /** All prefetched jobs that wait for a slot. */
@@ -68,11 +70,13 @@ export function slotWaits(state: JobsState): SlotWaits {
 
 function summarize(jobs: readonly JobEntry[]): QueueSlotWaits {
   const byPriority = new Map<number, number>();
-  for (const { priority } of jobs) {
+  const byKey = new Map<string | undefined, number>();
+  for (const { priority, terms } of jobs) {
+    byKey.set(terms.limitKey, (byKey.get(terms.limitKey) ?? 0) + 1);
     if (priority !== 0) byPriority.set(priority, (byPriority.get(priority) ?? 0) + 1);
   }
   const oldest = jobs.reduce((older, job) => (isOlder(job, older) ? job : older));
-  return { count: jobs.length, oldestJobId: oldest.jobId, byPriority };
+  return { count: jobs.length, oldestJobId: oldest.jobId, byPriority, byKey };
 }
 
 function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {

@@ -1,6 +1,7 @@
 import type { JobsView } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import type { AwaitedDay, ExplainingView } from '@synod/scheduling';
+import { maySee } from '../../../api/access/caller.js';
 import { viewOfCaller } from '../../workflows/index.js';
 import { mayReadSchedule } from '../hidden-schedules.js';
 import { DayOutlooks } from './day-outlook.js';
@@ -30,10 +31,9 @@ export function explainingView(
   return Object.assign(Object.create(view) as JobsView, { awaitedDay });
 }
 
-/** Returns such a view for one caller, who learns nothing of the schedules that their token can't read. */
+/** Returns such a view for one caller, who learns nothing of the schedules and queues that their token can't read. */
 export function explainingViewOfCaller(view: JobsView, call: CallContext, nowMs: number): ExplainingView {
-  return viewOfCaller(
-    explainingView(view, nowMs, (scheduleId) => mayReadSchedule(view, call, scheduleId)),
-    call,
-  );
+  const explaining = explainingView(view, nowMs, (scheduleId) => mayReadSchedule(view, call, scheduleId));
+  const mayReadQueue = (queue: string): boolean => maySee(call, queue);
+  return viewOfCaller(Object.assign(explaining, { mayReadQueue }), call);
 }

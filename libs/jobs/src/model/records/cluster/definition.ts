@@ -4,11 +4,11 @@ import type { ValueOf } from '../../../record-declarations/shape.js';
 import { since } from '../../../record-declarations/since.js';
 
 /** The kinds of definition, in the order in which to create them: a schedule may rely on all the others. */
-export const DEFINITION_KINDS = ['workdays', 'queue', 'notification', 'schedule'] as const;
+export const DEFINITION_KINDS = ['workdays', 'queue', 'limit', 'notification', 'schedule'] as const;
 export const definitionKind = word(...DEFINITION_KINDS);
 export type DefinitionKind = ValueOf<typeof definitionKind>;
 
-/** Identifies a schedule, a queue's settings, a set of working days or a notification. */
+/** Identifies a schedule, a queue's settings, a named limit, a set of working days or a notification. */
 export interface DefinitionId {
   readonly kind: DefinitionKind;
   readonly name: string;
@@ -27,7 +27,7 @@ export const applyTerms = since(
     ifRevision: optional(count),
     /** If true, the command overrides a conflict. */
     force: flag,
-    /** If true, a queue starts paused when it is created. */
+    /** If true, a queue or named limit starts paused when it is created. */
     pausesQueue: flag,
   }),
 );

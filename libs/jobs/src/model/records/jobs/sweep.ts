@@ -22,7 +22,8 @@ export const sweepRecord = record({
   /**
    * What the sweep does, and what its `name` is:
    *
-   * - `reindex`, `restartRates`: Re-indexes the jobs of the named queue, or restarts the rates of its keys.
+   * - `reindex`: Re-indexes the jobs of the named queue.
+   * - `restartRates`: Restarts the rates of the keys of a queue or named limit. The name is the id of its `QueueSetup`.
    * - `cancel`, `terminate`: Ends the runs of the named schedule, with or without a grace period.
    * - `wake`: Wakes the steps that wait for a schedule. The name is a `runWaitKey`.
    * - `cancelCalled`, `terminateCalled`: Ends the jobs that a finished job has called. The name is the caller's id and

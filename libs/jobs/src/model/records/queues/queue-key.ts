@@ -3,7 +3,7 @@ import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { rateLimit } from './queue.js';
 
-/** The share of the cluster's keys with settings that one queue may have. Changing it needs a new feature level. */
+/** The share of the cluster's keys with settings that one queue or named limit may have. Changing it needs a new level. */
 export const KEY_SETTINGS_SHARE_OF_QUEUE = 0.8;
 
 export const keyLimits = record({
@@ -18,7 +18,7 @@ export type KeyLimits = ValueOf<typeof keyLimits>;
 /** The reason why no more jobs with a limit key may be assigned now. */
 export type KeyBlock = 'keyPaused' | 'keyFull' | 'keyRateLimited';
 
-/** A limit key of a queue, as returned by queries. Every key has such a record, also one without jobs or settings. */
+/** A limit key of a queue or named limit, as returned by queries. A key without jobs or settings has a record too. */
 export interface QueueKeyRecord {
   readonly limitKey: string;
   readonly limits: KeyLimits;
@@ -29,6 +29,8 @@ export interface QueueKeyRecord {
   readonly pauseReason: string;
   /** The end of the key's timed pause, which is independent of `paused`. */
   readonly pausedUntilMs: number | undefined;
+  /** The number of the key's jobs that have an active attempt. */
+  readonly running: number;
   readonly block: KeyBlock | undefined;
   /** When the key gets its next token. Set only while its rate allows no start. */
   readonly nextTokenMs: number | undefined;

@@ -76,17 +76,27 @@ export function rateOf({ rate, defaultRate }: QueueSettings): RateLimit | undefi
   return rate ?? defaultRate;
 }
 
-/** A queue as returned by queries. A queue exists while it has jobs or settings. */
-export interface QueueRecord {
-  readonly queue: string;
-  readonly settings: QueueSettings;
-  /** While a queue is paused, none of its jobs is assigned. Running jobs continue. */
+/** The pauses, revision and tokens of a queue or a named limit, as returned by queries. */
+export interface SetupStatus {
+  /** During a pause, no job is assigned. Running jobs continue. */
   readonly paused: boolean;
   readonly pauseReason: string;
-  /** The end of the queue's timed pause, during which no job is assigned either. It is independent of `paused`. */
+  /** The end of the timed pause, during which no job is assigned either. It is independent of `paused`. */
   readonly pausedUntilMs?: number;
-  /** Increases with each change to the settings. 0 if the queue has no settings. */
+  /** Increases with each change to the settings. 0 for a queue without settings. */
   readonly revision: number;
+  /** How many more jobs the rate limit allows to start right now. Undefined if there is no rate limit. */
+  readonly tokens: number | undefined;
+  /** The time at which the rate limit next allows a job to start. Set only while `tokens` is 0. */
+  readonly nextTokenMs: number | undefined;
+}
+
+/** A queue as returned by queries. A queue exists while it has jobs or settings, or is in a named limit. */
+export interface QueueRecord extends SetupStatus {
+  readonly queue: string;
+  readonly settings: QueueSettings;
+  /** The names of the named limits that the queue is in, sorted. Absent if there are none. */
+  readonly limits?: readonly string[];
   /**
    * The queue's jobs, counted by job state. A running workflow or array is represented by its child jobs. Finished jobs
    * that have moved to the on-disk history are not counted.
@@ -98,13 +108,6 @@ export interface QueueRecord {
   readonly readyWithPriority?: number;
   /** The number of those jobs for each priority. Absent if there are none, or too many priorities to show. */
   readonly readyByPriority?: Readonly<Record<string, number>>;
-  /** How many more jobs the queue's rate limit allows to start right now. Undefined if the queue has no rate limit. */
-  readonly tokens: number | undefined;
-  /**
-   * The time at which the queue's rate limit next allows a job to start. Set only while the limit allows no start
-   * (`tokens` is 0).
-   */
-  readonly nextTokenMs: number | undefined;
   /** When the present window of a rate with fixed windows ends. Absent if no window is open. */
   readonly windowEndMs?: number;
   /** The number of jobs that count against `maxUnfinished`. Present only if the queue has that setting. */
@@ -114,9 +117,23 @@ export interface QueueRecord {
 }
 
 /** The reason why no more jobs of a queue may be assigned now. */
-export type QueueBlock = 'queuePaused' | 'queueFull' | 'rateLimited' | 'queueReindexing';
+export type QueueBlock =
+  | 'queuePaused'
+  | 'queueFull'
+  | 'rateLimited'
+  | 'queueReindexing'
+  | 'limitPaused'
+  | 'limitFull'
+  | 'limitRateLimited';
 
-/** Whether the queue has a manual or a timed pause. */
-export function isPaused(queue: QueueRecord | undefined): boolean {
-  return queue?.paused === true || queue?.pausedUntilMs !== undefined;
+/** Whether the queue is blocked by a pause, either its own or that of a named limit. */
+export function isPauseBlock(block: QueueBlock | undefined): boolean {
+  return block === 'queuePaused' || block === 'limitPaused';
+}
+
+/** Whether a queue, named limit or key has a manual or a timed pause. */
+export function isPaused(
+  record: { readonly paused: boolean; readonly pausedUntilMs?: number | undefined } | undefined,
+): boolean {
+  return record?.paused === true || record?.pausedUntilMs !== undefined;
 }

@@ -4,17 +4,21 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import { endOfPriority, isAssignedFirst } from '../../storage/ordered-jobs.js';
 import type { ReadyOrder } from '../../storage/ordered-jobs.js';
 import { ShardedMap } from '../../../collections/sharded-map.js';
+import { MAX_OFFERED_PER_KEY } from '../../records/queues/limit.js';
 import { JobClasses } from './job-classes.js';
 import type { KeyIndex, KeyLoad } from './key-loads.js';
-import type { KeyRates } from './key-rates.js';
-import { isKeyPaused } from './key-setup.js';
-import type { QueueSetup } from './queue-setup.js';
+import type { LimitEntry } from './limit-entry.js';
+import { blockOfKey, roomOfKey } from './limiter.js';
+import type { Limiter } from './limiter.js';
 import { ReadyList } from './ready-list.js';
 import type { OfferedJob, ReadyLists, ReadyRef } from './ready-list.js';
 
-/** The index of jobs that the planner may assign. */
-export interface ReadyJobs {
+/** The queue whose jobs are grouped. */
+export interface GroupedQueue extends Limiter {
+  readonly limits: readonly LimitEntry[];
+  /** Offers a job to the planner. */
   add(job: OfferedJob): void;
+  /** Withdraws a job from the planner. */
   remove(job: OfferedJob): void;
 }
 
@@ -27,8 +31,10 @@ class KeyGroup {
    * for the group's `limitKey` leave room for.
    */
   readonly open: ReadyList;
-  /** The ready jobs that can't start yet, because this group's `limitKey` has reached a limit or is paused. */
+  /** The group's other ready jobs. */
   readonly parked: ReadyList;
+  /** How many of the parked jobs the key has no room for. The rest are only beyond `MAX_OFFERED_PER_KEY`. */
+  waiting = 0;
 
   constructor(
     readonly key: string,
@@ -52,29 +58,25 @@ export type KeyStatus = 'open' | 'full' | 'paused';
 const MAX_SCANNED_KEYS = 10_000;
 
 /**
- * Enforces one queue's concurrency and rate limits for jobs with the same key. For each key, only as many ready jobs
- * as may still start are put into the index that the planner reads. The others are held back here. So the planner never
- * has to skip blocked jobs, and is as fast with a million keys as with one.
+ * Enforces the limits for each key on one queue's jobs: the queue's own, and those of its named limits. For each key, only
+ * as many ready jobs as may still start are put into the index that the planner reads. The others are held back here. So
+ * the planner never has to skip blocked jobs, and is as fast with a million keys as with one.
  *
  * This data is derived from the jobs, the limits and the keys' token buckets, and is not stored.
  */
 export class KeyGroups implements KeyIndex {
   private readonly byKey = new ShardedMap<KeyGroup>();
-  private parkedCount = 0;
   readonly classes: JobClasses;
+  /** The number of ready jobs that the planner is not offered. */
+  parkedCount = 0;
+  /** The number of ready jobs that can't start because their `limitKey` has reached a limit or is paused. */
+  waiting = 0;
 
   constructor(
-    private readonly setup: QueueSetup,
-    private readonly rates: KeyRates,
-    private readonly ready: ReadyJobs,
+    private readonly queue: GroupedQueue,
     private readonly lists: ReadyLists,
   ) {
     this.classes = new JobClasses(lists.classIds);
-  }
-
-  /** The number of ready jobs in the queue that can't start because their `limitKey` has reached a limit. */
-  get waiting(): number {
-    return this.parkedCount;
   }
 
   /** Whether a ready job can't be assigned, because other jobs use up a limit for its `limitKey`. */
@@ -85,9 +87,9 @@ export class KeyGroups implements KeyIndex {
 
   /** Says whether one more ready job with this key would be offered to the planner, and if not, why. */
   statusOf(key: string): KeyStatus {
-    if (isKeyPaused(this.setup.settingsOfKey(key))) return 'paused';
+    if (this.isPaused(key)) return 'paused';
     const group = this.byKey.get(key);
-    return (group?.open.size ?? 0) < this.room(key, group?.active ?? 0) ? 'open' : 'full';
+    return (group?.open.size ?? 0) < Math.min(this.room(key, group?.active ?? 0), this.maxOffered) ? 'open' : 'full';
   }
 
   /** Describes how the limits for its `limitKey` block a job. Returns undefined if they don't block the job. */
@@ -97,9 +99,9 @@ export class KeyGroups implements KeyIndex {
     if (before < this.room(limitKey, active)) return undefined;
     return {
       limitKey,
-      limit: this.setup.maxRunningOfKey(limitKey),
+      limit: this.queue.setup?.maxRunningOfKey(limitKey) ?? Infinity,
       active,
-      nextTokenMs: this.rates.nextTokenMs(limitKey),
+      nextTokenMs: this.queue.rates?.nextTokenMs(limitKey),
       before,
       highestPriority: before === 0 ? undefined : (open.first() ?? parked.first())?.priority,
       // Where keys take turns, a younger job of another key may go first.
@@ -120,8 +122,8 @@ export class KeyGroups implements KeyIndex {
       if ((scanned += 1) > MAX_SCANNED_KEYS) break;
       const first = parked.first();
       if (key === limitKey || first === undefined || !isAssignedFirst(first, job)) continue;
-      // Raising the queue's limit frees no job of a paused key.
-      if (isKeyPaused(this.setup.settingsOfKey(key))) continue;
+      // Raising the queue's limit frees no job of a paused key, and none that a named limit holds back.
+      if (this.isPaused(key) || this.roomInLimits(key) === 0) continue;
       otherKeys += 1;
       othersHighestPriority = Math.max(first.priority, othersHighestPriority ?? first.priority);
     }
@@ -162,13 +164,18 @@ export class KeyGroups implements KeyIndex {
 
   /**
    * Enforces the limits for one `limitKey`. Offers the planner as many of that key's ready jobs as may still
-   * start, in queue order, and holds back the rest. Call it after any change to the jobs with that key.
+   * start, in queue order, and holds back the rest. Call it after any change to the jobs with that key. Returns the
+   * number of offered jobs.
    */
-  settle(key: string): void {
+  settle(key: string): number {
     const group = this.byKey.get(key);
-    if (group === undefined) return;
+    if (group === undefined) return 0;
     const { open, parked } = group;
-    const room = this.room(key, group.active);
+    const keyRoom = this.room(key, group.active);
+    const waiting = Math.max(0, open.size + parked.size - keyRoom);
+    this.waiting += waiting - group.waiting;
+    group.waiting = waiting;
+    const room = Math.min(keyRoom, this.maxOffered);
     // While a queue is re-indexed, a key's running jobs may be counted after its ready jobs.
     while (open.size > room) this.parkLast(group);
     while (parked.size > 0) {
@@ -181,6 +188,7 @@ export class KeyGroups implements KeyIndex {
       this.openFirst(group, this.offered(group, first));
     }
     if (group.isEmpty) this.byKey.delete(key);
+    return open.size;
   }
 
   /** Yields each `limitKey` with the jobs that have it. */
@@ -205,10 +213,24 @@ export class KeyGroups implements KeyIndex {
     return group?.open.first() ?? group?.parked.first();
   }
 
-  /** Returns how many more jobs with this key may start, while `active` of them are running. */
+  /** Returns how many more jobs with this key may start, while `active` of them are running in this queue. */
   room(key: string, active: number): number {
-    if (isKeyPaused(this.setup.settingsOfKey(key))) return 0;
-    return Math.min(Math.max(0, this.setup.maxRunningOfKey(key) - active), this.rates.tokens(key));
+    return Math.min(roomOfKey(this.queue, key, active), this.roomInLimits(key));
+  }
+
+  /** The most jobs of one key that the planner is offered at once. */
+  get maxOffered(): number {
+    return this.queue.limits.length === 0 ? Infinity : MAX_OFFERED_PER_KEY;
+  }
+
+  private isPaused(key: string): boolean {
+    return [this.queue, ...this.queue.limits].some((limiter) => blockOfKey(limiter, key) === 'keyPaused');
+  }
+
+  private roomInLimits(key: string): number {
+    let room = Infinity;
+    for (const limit of this.queue.limits) room = Math.min(room, limit.roomOfKey(key));
+    return room;
   }
 
   private offered({ key }: KeyGroup, { handle, priority, slot, index }: ReadyRef): OfferedJob {
@@ -219,7 +241,7 @@ export class KeyGroups implements KeyIndex {
     group.parked.remove(job);
     this.parkedCount -= 1;
     group.open.insert(job);
-    this.ready.add(job);
+    this.queue.add(job);
   }
 
   private parkLast(group: KeyGroup): void {
@@ -231,7 +253,7 @@ export class KeyGroups implements KeyIndex {
 
   private close(group: KeyGroup, job: OfferedJob): void {
     assert(group.open.remove(job), 'J11 a job that may be assigned is in its group', () => group.key);
-    this.ready.remove(job);
+    this.queue.remove(job);
   }
 
   private ensure(key: string): KeyGroup {

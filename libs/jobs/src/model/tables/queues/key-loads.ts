@@ -1,11 +1,14 @@
 import type { ReadyRef } from './ready-list.js';
 
-/** The jobs of a queue that have the same limit key. */
-export interface KeyLoad {
-  readonly limitKey: string;
+export interface JobCounts {
   readonly ready: number;
   /** The number of jobs with an active attempt. */
   readonly running: number;
+}
+
+/** The jobs of a queue that have the same limit key. */
+export interface KeyLoad extends JobCounts {
+  readonly limitKey: string;
 }
 
 /** An index that counts a queue's jobs by limit key. */

@@ -6,6 +6,7 @@ import type { Timed, TimerIndex } from '../../../collections/timer-index.js';
 import { count, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
+import { queueSettings } from '../../records/queues/queue.js';
 import type { RateLimit } from '../../records/queues/queue.js';
 import type { QueueSetup } from './queue-setup.js';
 import { fullAtMs, fullBucket, nextTokenMs, rebased, refilled, tokensOf } from './token-bucket.js';
@@ -48,7 +49,7 @@ export const KEY_BUCKET_ROWS: RowKind<KeyBucket, ValueOf<typeof keyBucketRow>> =
   rowsPerPage: 64,
 };
 
-/** Enforces the rates of a queue's keys, with a token bucket for each key that has started a job recently. */
+/** Enforces the rates of the keys of a queue or named limit, with a token bucket for each key that has started a job recently. */
 export class KeyRates {
   private readonly buckets = new ShardedMap<KeyBucket>();
 
@@ -101,8 +102,9 @@ export class KeyRates {
     this.update(bucket, refilled(this.rateOf(bucket), bucket.level, timeMs));
   }
 
-  /** Converts the buckets of the keys that follow the queue's `ratePerKey`, which has just replaced `before`. */
-  changeRatePerKey(before: RateLimit, timeMs: number): void {
+  /** Converts the buckets of the keys that follow `ratePerKey`, if that now differs from `before`. */
+  changeRatePerKey(before: RateLimit | undefined, timeMs: number): void {
+    if (before === undefined || queueSettings.fields.ratePerKey.equal(before, this.setup.settings.ratePerKey)) return;
     for (const { key } of this.buckets.values()) {
       if (this.setup.settingsOfKey(key).limits.rate === undefined) this.changeRateOfKey(key, before, timeMs);
     }

@@ -4,12 +4,12 @@ import { keyLimits } from '../../records/queues/queue-key.js';
 import type { RowTable } from '../../rows/rows.js';
 import { isKeyPaused, KeySetup } from './key-setup.js';
 import type { KeySettings } from './key-setup.js';
-import type { QueueEntry } from './queue-entry.js';
+import type { Limiter } from './limiter.js';
 import type { QueueSetup } from './queue-setup.js';
 
-/** Stores the settings of single limit keys. Each queue lists its own keys, in `QueueSetup.keys`. */
+/** Stores the settings of single limit keys. Each queue and named limit lists its own keys, in `QueueSetup.keys`. */
 export class KeySetupTable {
-  /** The number of keys with settings, in all queues. */
+  /** The number of keys with settings, in all queues and named limits. */
   size = 0;
 
   constructor(
@@ -17,15 +17,19 @@ export class KeySetupTable {
     private readonly timers: TimerIndex,
   ) {}
 
-  /** Replaces a key's settings and applies them to its jobs. A key without limits or a pause is not stored. */
-  set({ queue, setup, rates, keys }: QueueEntry, key: string, settings: KeySettings, timeMs: number): void {
+  /**
+   * Replaces a key's settings and applies them to its jobs. A key without limits or a pause is not stored. Returns how
+   * many of the key's jobs the planner is now offered.
+   */
+  set(limiter: Limiter, key: string, settings: KeySettings, timeMs: number): number {
+    const { setup, rates } = limiter;
     assert(setup !== undefined && rates !== undefined, 'J11 only a queue that tracks its keys has their settings');
     const formerRate = setup.rateOfKey(key);
     const known = setup.keys.at({ key });
     if (settings.revision === 0 && !isKeyPaused(settings)) {
       if (known !== undefined) this.remove(setup, known);
     } else if (known === undefined) {
-      const added = new KeySetup(queue, key, settings);
+      const added = new KeySetup(setup.queue, key, settings);
       this.file(setup, added);
       this.rows.add(added);
     } else {
@@ -35,7 +39,12 @@ export class KeySetupTable {
     }
     // Converting a bucket drops a partly earned token, so repeating the same rate must leave the bucket alone.
     if (!keyLimits.fields.rate.equal(formerRate, setup.rateOfKey(key))) rates.changeRateOfKey(key, formerRate, timeMs);
-    keys?.settle(key);
+    return limiter.settleKey(key);
+  }
+
+  /** Removes the settings of all keys of a named limit that is being deleted. */
+  clear(setup: QueueSetup): void {
+    for (const keySetup of [...setup.keys.ascending()]) this.remove(setup, keySetup);
   }
 
   /** Adds a key to its queue, also when it comes from a checkpoint. Returns false if the queue already has the key. */

@@ -1,15 +1,19 @@
 import type { WorkBudget } from '../backlog/work-budget.js';
 import { NO_QUEUE_SETTINGS } from '../../records/queues/queue.js';
-import type { QueueBlock, QueueRecord } from '../../records/queues/queue.js';
+import type { QueueBlock, QueueRecord, SetupStatus } from '../../records/queues/queue.js';
 import type { JobState } from '../../records/jobs/job.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { withResources } from '../../records/workers/resources.js';
 import type { Resources } from '../../records/workers/resources.js';
 import { KeyGroups } from './key-groups.js';
-import type { ReadyJobs } from './key-groups.js';
-import { MAX_REFILLING_KEYS } from './key-rates.js';
+import type { GroupedQueue } from './key-groups.js';
+import { KeyCounts } from './key-counts.js';
+import type { JobCounts } from './key-loads.js';
 import type { KeyRates } from './key-rates.js';
 import { KeyTurns } from './key-turns.js';
+import type { LimitEntry } from './limit-entry.js';
+import { freePlaces, freeTokens } from './limiter.js';
+import type { Limiter } from './limiter.js';
 import { PriorityCounts } from './priority-counts.js';
 import type { QueueSetup } from './queue-setup.js';
 import type { ReadyIndex } from './ready-index.js';
@@ -21,10 +25,24 @@ import type { JobRange } from '../../records/jobs/sweep.js';
 
 const MAX_SCANNED_FOR_READY = 2_000;
 
+const NO_LIMITS: readonly LimitEntry[] = Object.freeze([]);
+
+/** How many more jobs of a queue may start. */
+export interface QueueRoom {
+  /** Infinity for a queue without limits. */
+  readonly room: number;
+  /** What prevents a start, if `room` is 0. */
+  readonly block: QueueBlock | undefined;
+  /** The named limit that `block` comes from, if any. */
+  readonly limit?: string;
+}
+
 /** A queue: its job counts and its settings, if it has any. */
-export class QueueEntry implements QueueUsage, ReadyJobs {
+export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
   setup: QueueSetup | undefined = undefined;
-  /** The queue's jobs, grouped by `limitKey`. Set only while the queue has a limit per key. */
+  /** The named limits that the queue is in, sorted by name. */
+  limits = NO_LIMITS;
+  /** The queue's jobs, grouped by `limitKey`. Set only while `groupsKeys` is true. */
   keys: KeyGroups | undefined = undefined;
   /** Set only while the queue has a limit per key. */
   rates: KeyRates | undefined = undefined;
@@ -49,6 +67,9 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
 
   /** How many of the jobs in `counts.waiting` are running workflows and arrays. */
   private runningParents = 0;
+  private readyWithKey = 0;
+  /** Unlike `keys`, these counts are complete in every queue, also while it is re-indexed. */
+  private runningByKey: KeyCounts | undefined = undefined;
   private readyPriorities: PriorityCounts | undefined = undefined;
 
   constructor(
@@ -72,12 +93,21 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     return this.setup?.settings.maxPriority ?? Infinity;
   }
 
+  /** Whether the queue's own settings have a limit per key. */
   get limitsKeys(): boolean {
     const { maxRunningPerKey, ratePerKey } = this.setup?.settings ?? NO_QUEUE_SETTINGS;
     return maxRunningPerKey > 0 || ratePerKey !== undefined;
   }
 
-  /** The number of assigned or running jobs. These count against the queue's concurrency limits. */
+  /** A named limit can pause any key at any time, so its queues always group their jobs by key. */
+  get groupsKeys(): boolean {
+    return this.limits.length > 0 || this.limitsKeys;
+  }
+
+  get withoutKey(): JobCounts {
+    return { ready: this.counts.ready - this.readyWithKey, running: this.running - (this.runningByKey?.total ?? 0) };
+  }
+
   get running(): number {
     return this.counts.assigned + this.counts.running;
   }
@@ -88,7 +118,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
   }
 
   get isEmpty(): boolean {
-    if (this.setup !== undefined || this.unindexed !== undefined) return false;
+    if (this.setup !== undefined || this.unindexed !== undefined || this.limits.length > 0) return false;
     for (const state in this.counts) if (this.counts[state as JobState] > 0) return false;
     return true;
   }
@@ -103,19 +133,46 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     if (from !== undefined) this.counts[from] -= 1;
     if (to !== undefined) this.counts[to] += 1;
     if (job.parts !== undefined) this.runningParents += Number(after === 'running') - Number(before === 'running');
-    const { resources, priority } = job.terms;
+    const { resources, priority, limitKey } = job.terms;
     if (priority && (from === 'ready') !== (to === 'ready')) {
       this.readyPriorities ??= new PriorityCounts();
       this.readyPriorities.add(priority, to === 'ready' ? 1 : -1);
     }
-    if (resources !== undefined && isActive(from) !== isActive(to)) {
-      this.resources = withResources(this.resources, resources, isActive(to) ? 1 : -1);
+    const runningChange = Number(isActive(to)) - Number(isActive(from));
+    if (resources !== undefined && runningChange !== 0) {
+      this.resources = withResources(this.resources, resources, runningChange > 0 ? 1 : -1);
+    }
+    if (limitKey !== undefined) {
+      this.readyWithKey += Number(to === 'ready') - Number(from === 'ready');
+      if (runningChange !== 0) (this.runningByKey ??= new KeyCounts()).add(limitKey, runningChange);
     }
     if (isReadyOrActive(from) !== isReadyOrActive(to)) {
       if (isReadyOrActive(to)) this.readyOrActive.insert(job.handle);
       else this.readyOrActive.remove(job.handle);
     }
+    const limits = runningChange === 0 ? NO_LIMITS : this.limits;
+    for (const limit of limits) limit.countRunning(limitKey, runningChange);
     if (this.isIndexed(job)) this.updateIndexes(job, from, to);
+    if (limitKey === undefined) return;
+    for (const limit of limits) if (limit.roomOfKey(limitKey) < Infinity) limit.settleKey(limitKey);
+  }
+
+  runningWithKey(key: string): number {
+    return this.runningByKey?.of(key) ?? 0;
+  }
+
+  /** Returns the number of active attempts of each key that has any. The order differs between replicas. */
+  runningKeys(): [key: string, running: number][] {
+    return [...(this.runningByKey?.entries() ?? [])];
+  }
+
+  settleKey(key: string): number {
+    return this.keys?.settle(key) ?? 0;
+  }
+
+  /** Whether a job of this queue and a job of the other one can compete for a place in a named limit. */
+  sharesLimitWith(queue: string): boolean {
+    return this.limits.some(({ queues }) => queues.includes(queue));
   }
 
   /** Only active jobs are passed over, and those are objects, so the search decodes at most one pack. */
@@ -165,9 +222,8 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
   /** Replaces the queue's indexes by empty ones that suit its settings. `indexSlice` fills them. */
   clearIndexes(): void {
     const { lists } = this.ready;
-    const { setup, rates } = this;
     if (this.counts.ready > 0) this.ready.removeQueue(this.queue);
-    this.keys = setup && rates && new KeyGroups(setup, rates, this, lists);
+    this.keys = this.groupsKeys ? new KeyGroups(this, lists) : undefined;
     this.turns = this.isFair ? new KeyTurns(this.maxPriority, lists) : undefined;
     this.unindexed = rangeOf(this.readyOrActive, lists.store.handles);
   }
@@ -188,38 +244,34 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     });
   }
 
-  /**
-   * Returns how many more jobs the queue's limits allow to start at `timeMs`, or Infinity for a queue without limits.
-   * If `room` is 0, `block` says what prevents a start.
-   */
-  room(timeMs: number): { readonly room: number; readonly block: QueueBlock | undefined } {
-    const { setup } = this;
-    if (setup?.paused || setup?.timedPause) return { room: 0, block: 'queuePaused' };
+  /** Returns how many more jobs the queue's own limits and its named limits allow to start at `timeMs`. */
+  room(timeMs: number): QueueRoom {
+    const { setup, limits } = this;
+    if (setup?.isPaused) return { room: 0, block: 'queuePaused' };
+    for (const limit of limits) if (limit.setup.isPaused) return { room: 0, block: 'limitPaused', limit: limit.name };
     if (this.unindexed !== undefined) return { room: 0, block: 'queueReindexing' };
-    if (setup === undefined) return UNLIMITED;
-    const { maxRunning, ratePerKey } = setup.settings;
-    const free = maxRunning === 0 ? Infinity : Math.max(0, maxRunning - this.running);
-    if (free === 0) return { room: 0, block: 'queueFull' };
-    const freeBuckets = ratePerKey === undefined ? Infinity : MAX_REFILLING_KEYS - (this.rates?.size ?? 0);
-    const tokens = Math.min(setup.tokensAt(timeMs) ?? Infinity, freeBuckets);
-    return tokens === 0 ? { room: 0, block: 'rateLimited' } : { room: Math.min(free, tokens), block: undefined };
+    if (setup === undefined && limits.length === 0) return UNLIMITED;
+    const places = freePlaces(this);
+    let room = Math.min(places, freeTokens(this, timeMs));
+    if (room === 0) return { room, block: places === 0 ? 'queueFull' : 'rateLimited' };
+    for (const limit of limits) {
+      room = Math.min(room, limit.room(timeMs));
+      if (room === 0)
+        return { room, block: freePlaces(limit) === 0 ? 'limitFull' : 'limitRateLimited', limit: limit.name };
+    }
+    return { room, block: undefined };
   }
 
   toRecord(timeMs: number): QueueRecord {
-    const { setup } = this;
-    const tokens = setup?.tokensAt(timeMs);
+    const { setup, limits } = this;
     const windowEndMs = setup?.windowEndMs(timeMs);
     return {
       queue: this.queue,
       settings: setup?.settings ?? NO_QUEUE_SETTINGS,
-      paused: setup?.paused ?? false,
-      pauseReason: (setup?.paused ? setup.pauseReason : setup?.timedPause?.reason) ?? '',
-      ...(setup?.timedPause && { pausedUntilMs: setup.timedPause.untilMs }),
-      revision: setup?.revision ?? 0,
       counts: { ...this.counts, waiting: this.counts.waiting - this.runningParents },
       waitingForKey: this.keys?.waiting ?? 0,
-      tokens,
-      nextTokenMs: tokens === 0 ? setup?.nextTokenMs : undefined,
+      ...(setup?.status(timeMs) ?? NO_SETUP),
+      ...(limits.length > 0 && { limits: limits.map(({ name }) => name) }),
       ...(windowEndMs !== undefined && { windowEndMs }),
       ...(setup?.settings.maxUnfinished !== undefined && { unfinished: this.unfinished }),
       ...this.readyPriorities?.toRecord(),
@@ -236,7 +288,15 @@ export function stateInQueue(job: JobEntry, state: JobState): JobState {
   return state === 'running' && job.parts !== undefined ? 'waiting' : state;
 }
 
-const UNLIMITED = Object.freeze({ room: Infinity, block: undefined });
+const UNLIMITED: QueueRoom = Object.freeze({ room: Infinity, block: undefined });
+
+const NO_SETUP: SetupStatus = {
+  paused: false,
+  pauseReason: '',
+  revision: 0,
+  tokens: undefined,
+  nextTokenMs: undefined,
+};
 
 export function isReadyOrActive(state: JobState | undefined): boolean {
   return state === 'ready' || isActive(state);

@@ -1,6 +1,6 @@
 import { NO_QUEUE_SETTINGS, queueSettings, rateOf } from '../../records/queues/queue.js';
-import type { QueueSettings, RateLimit } from '../../records/queues/queue.js';
-import { added, count, flag, text } from '../../../record-declarations/cells.js';
+import type { QueueSettings, RateLimit, SetupStatus } from '../../records/queues/queue.js';
+import { added, count, flag, text, texts } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { Row } from '../../rows/rows.js';
@@ -24,13 +24,17 @@ const queueRow = record({
   settings: queueSettings,
   bucket: record({ units: count, atMs: count }),
   timedPause: added(timedPause, 'timedPause'),
+  members: added(texts, 'members'),
 });
-/** The stored form of a queue. It omits the number of running jobs, which is computed from the jobs themselves. */
+/** The stored form of a queue or named limit. The number of running jobs is computed from the jobs themselves. */
 export type QueueRow = ValueOf<typeof queueRow>;
 
 const EMPTY: BucketLevel = Object.freeze({ units: 0, atMs: 0 });
 
-/** A queue's settings, whether it is paused, and the state of the token bucket that enforces its rate limit. */
+/**
+ * A queue's settings, whether it is paused, and the state of the token bucket that enforces its rate limit. A named limit
+ * is stored in the same way, as if it were one large queue.
+ */
 export class QueueSetup extends Row implements Timed {
   paused = false;
   pauseReason = '';
@@ -45,6 +49,10 @@ export class QueueSetup extends Row implements Timed {
   /** The limit keys that have settings of their own. They are stored as separate rows, and don't change `revision`. */
   readonly keys = new OrderedSequence<KeySetup, Pick<KeySetup, 'key'>>((left, right) => left.key < right.key);
 
+  /** The queues of a named limit. Undefined for a queue. */
+  members: readonly string[] | undefined = undefined;
+
+  /** `queue` is the setup's id, which the rows of its keys refer to. For a queue, the id is its name. */
   constructor(readonly queue: string) {
     super();
   }
@@ -55,6 +63,16 @@ export class QueueSetup extends Row implements Timed {
 
   get rate(): RateLimit | undefined {
     return rateOf(this.settings);
+  }
+
+  /** Whether it has a manual or a timed pause. */
+  get isPaused(): boolean {
+    return this.paused || this.timedPause !== undefined;
+  }
+
+  /** Whether single keys can have limits and pauses. In a queue, `maxRunningPerKey` bounds the work of a pause. */
+  get allowsKeySettings(): boolean {
+    return this.members !== undefined || this.settings.maxRunningPerKey > 0;
   }
 
   settingsOfKey(key: string): KeySettings {
@@ -128,9 +146,32 @@ export class QueueSetup extends Row implements Timed {
     return this.timedPause?.untilMs ?? this.nextTokenMs;
   }
 
+  /** Returns the fields that the records of queues and of named limits have in common. */
+  status(timeMs: number): SetupStatus {
+    const { paused, timedPause, revision } = this;
+    const tokens = this.tokensAt(timeMs);
+    return {
+      paused,
+      pauseReason: (paused ? this.pauseReason : timedPause?.reason) ?? '',
+      ...(timedPause && { pausedUntilMs: timedPause.untilMs }),
+      revision,
+      tokens,
+      nextTokenMs: tokens === 0 ? this.nextTokenMs : undefined,
+    };
+  }
+
   toRow(): QueueRow {
-    const { queue, paused, pauseReason, revision, settings, bucket, timedPause } = this;
-    return { queue, paused, pauseReason, revision, settings, bucket, ...(timedPause && { timedPause }) };
+    const { queue, paused, pauseReason, revision, settings, bucket, timedPause, members } = this;
+    return {
+      queue,
+      paused,
+      pauseReason,
+      revision,
+      settings,
+      bucket,
+      ...(timedPause && { timedPause }),
+      ...(members && { members }),
+    };
   }
 
   /** Rebuilds a queue's settings from their stored checkpoint row, as produced by `toRow`. */

@@ -1,30 +1,26 @@
 import { assert } from '@synod/base';
-import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queues/queue.js';
+import { NO_QUEUE_SETTINGS } from '../../records/queues/queue.js';
 import type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from '../../records/queues/queue.js';
 import type { QueueRetention } from '../../records/queues/retention.js';
 import { compareText } from '../../../collections/compare.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import type { KeyStatus } from './key-groups.js';
-import { KeyRates } from './key-rates.js';
-import type { KeyBucket } from './key-rates.js';
 import type { ReadyIndex } from './ready-index.js';
 import type { KeyLane, QueueUsage, SharingView } from './sharing.js';
 import type { ReadyClass } from './ready-view.js';
 import { QueueEntry } from './queue-entry.js';
-import { QueueSetup } from './queue-setup.js';
-import type { QueueRow, TimedPause } from './queue-setup.js';
-import { fullBucket } from './token-bucket.js';
-import type { RowTable } from '../../rows/rows.js';
-import type { TimerIndex } from '../../../collections/timer-index.js';
+import type { QueueRow, QueueSetup, TimedPause } from './queue-setup.js';
+import type { SetupTable } from './setup-table.js';
 
-/** All queues that have settings or jobs. Finished jobs that have moved to the on-disk history don't count. */
+/** All queues that have settings or jobs, or are in a named limit. Jobs that have moved to the history don't count. */
 export class QueueTable implements SharingView {
   /** False until a queue gets a limit on its finished jobs. It spares the end of each job a look at the settings. */
   limitsKeptJobs = false;
   /** The queues that have `keepSucceededMs` or `keepFailedMs`. Each change of these settings replaces the map. */
   retentions: ReadonlyMap<string, QueueRetention> = new Map();
+  /** The number of queues that have settings. */
+  setupCount = 0;
   private readonly byName = new Map<string, QueueEntry>();
-  private setups = 0;
   private weightedQueues = 0;
   /** The number of queues that are fair or cap priorities. */
   private reorderingQueues = 0;
@@ -33,16 +29,8 @@ export class QueueTable implements SharingView {
 
   constructor(
     private readonly ready: ReadyIndex,
-    private readonly rows: RowTable<QueueSetup>,
-    private readonly bucketRows: RowTable<KeyBucket>,
-    private readonly timers: TimerIndex,
-    private readonly revisionAfter: (revision: number) => number,
+    private readonly setups: SetupTable,
   ) {}
-
-  /** The number of queues that have settings. */
-  get setupCount(): number {
-    return this.setups;
-  }
 
   /** Whether any queue has the setting `maxUnfinished`. */
   get hasCaps(): boolean {
@@ -96,7 +84,7 @@ export class QueueTable implements SharingView {
     return entry;
   }
 
-  /** Removes the queue if it has neither jobs nor settings. */
+  /** Removes the queue if it has no jobs, no settings and no named limit. */
   dropIfEmpty(entry: QueueEntry): void {
     if (entry.isEmpty) this.byName.delete(entry.queue);
   }
@@ -105,26 +93,19 @@ export class QueueTable implements SharingView {
   set(entry: QueueEntry, settings: QueueSettings, timeMs: number): void {
     const setup = this.setUp(entry);
     const before = setup.settings;
-    setup.set(settings, timeMs);
+    this.setups.set(setup, settings, timeMs);
     this.applySettings(entry, before, timeMs);
-    this.changed(setup);
   }
 
   pause(entry: QueueEntry, paused: boolean, reason: string): void {
-    const setup = this.setUp(entry);
-    setup.paused = paused;
-    setup.pauseReason = paused ? reason : '';
-    this.changed(setup);
+    this.setups.pause(this.setUp(entry), paused, reason);
   }
 
   /** Sets or ends a timed pause. A queue that had nothing but this pause no longer counts as having settings. */
   setTimedPause(entry: QueueEntry, timedPause: TimedPause | undefined, timeMs: number): void {
     const setup = this.setUp(entry);
-    if (timedPause === undefined && setup.revision === 0) return this.reset(entry, timeMs);
-    setup.timedPause = timedPause;
-    setup.settle(timeMs, 0);
-    this.timers.set(setup, setup.nextDueMs);
-    this.rows.change(setup);
+    if (timedPause === undefined && setup.revision === 0) this.reset(entry, timeMs);
+    else this.setups.setTimedPause(setup, timedPause, timeMs);
   }
 
   /** Removes the queue's settings and pause state. The caller must then call `reindexIfNeeded`. */
@@ -133,53 +114,24 @@ export class QueueTable implements SharingView {
     assert(setup !== undefined, 'there is something to reset', () => entry.queue);
     entry.setup = undefined;
     this.applySettings(entry, setup.settings, timeMs);
-    this.setups -= 1;
-    this.timers.set(setup, undefined);
-    this.rows.remove(setup);
+    this.setupCount -= 1;
+    this.setups.remove(setup);
     this.dropIfEmpty(entry);
   }
 
-  /** Charges an assignment to the job's queue and key: each loses its turn, and a token if it has a rate limit. */
+  /** Charges an assignment: the job's queue and key lose their turns, and each rate that applies loses a token. */
   charge(job: JobEntry, timeMs: number): void {
     const entry = this.of(job);
     const { limitKey } = job.terms;
     entry.lastServed = this.nextServed();
     entry.turns?.served(job);
-    if (limitKey !== undefined) entry.rates?.take(limitKey, timeMs);
-    const { setup } = entry;
-    if (setup?.rate === undefined) return;
-    setup.settle(timeMs, 1);
-    assert(setup.bucket.units >= 0, 'J11 a rate is never exceeded', () => entry.queue);
-    this.timers.set(setup, setup.nextDueMs);
-    this.rows.change(setup);
+    if (entry.setup !== undefined) this.setups.charge(entry, limitKey, timeMs);
+    for (const limit of entry.limits) this.setups.charge(limit, limitKey, timeMs);
   }
 
   /** Moves the job's queue to the end of the Celery workers' rotation. */
   endTurn(job: JobEntry): void {
     this.of(job).lastTurn = this.nextServed();
-  }
-
-  /** Refills the token bucket of a rate-limited queue when its next token is due, so that its jobs can start again. */
-  fireTimer(setup: QueueSetup, timeMs: number): void {
-    setup.settle(timeMs, 0);
-    this.timers.set(setup, setup.nextDueMs);
-    this.rows.change(setup);
-  }
-
-  /** Fills the queue's token bucket if it was last used after `timeMs`. */
-  restartRate(setup: QueueSetup, timeMs: number): void {
-    const { rate } = setup;
-    if (rate === undefined || setup.bucket.atMs <= timeMs) return;
-    setup.bucket = fullBucket(rate, timeMs);
-    this.timers.set(setup, setup.nextDueMs);
-    this.rows.change(setup);
-  }
-
-  /** Refills a key's token bucket, and offers the planner the jobs that waited for a token. */
-  fireKeyTimer(bucket: KeyBucket, timeMs: number): void {
-    const { rates, keys } = this.ensure(bucket.queue);
-    rates?.refill(bucket, timeMs);
-    keys?.settle(bucket.key);
   }
 
   room(queue: string, timeMs: number): number {
@@ -197,12 +149,11 @@ export class QueueTable implements SharingView {
   restore(row: QueueRow): QueueSetup | undefined {
     const entry = this.ensure(row.queue);
     if (entry.setup !== undefined) return undefined;
-    entry.setup = QueueSetup.of(row);
-    if (entry.limitsKeys) entry.rates = new KeyRates(entry.setup, this.bucketRows, this.timers);
+    entry.setup = this.setups.restore(row);
+    if (entry.limitsKeys) entry.rates = this.setups.createKeyRates(entry.setup);
     this.countSharing(row.settings, 1);
     this.setRetention(row.queue, row.settings);
-    this.setups += 1;
-    this.timers.set(entry.setup, entry.setup.nextDueMs);
+    this.setupCount += 1;
     return entry.setup;
   }
 
@@ -249,8 +200,8 @@ export class QueueTable implements SharingView {
       rates?.clear();
       entry.rates = undefined;
     } else if (rates === undefined) {
-      entry.rates = new KeyRates(setup, this.bucketRows, this.timers);
-    } else if (formerRate && !queueSettings.fields.ratePerKey.equal(formerRate, setup.settings.ratePerKey)) {
+      entry.rates = this.setups.createKeyRates(setup);
+    } else {
       rates.changeRatePerKey(formerRate, timeMs);
     }
   }
@@ -268,16 +219,9 @@ export class QueueTable implements SharingView {
 
   private setUp(entry: QueueEntry): QueueSetup {
     if (entry.setup === undefined) {
-      entry.setup = new QueueSetup(entry.queue);
-      this.setups += 1;
-      this.rows.add(entry.setup);
+      entry.setup = this.setups.create(entry.queue);
+      this.setupCount += 1;
     }
     return entry.setup;
-  }
-
-  private changed(setup: QueueSetup): void {
-    setup.revision = this.revisionAfter(setup.revision);
-    this.timers.set(setup, setup.nextDueMs);
-    this.rows.change(setup);
   }
 }

@@ -80,9 +80,10 @@ interface ReadyFields extends Pick<JobEntry, 'jobId' | 'revision' | 'terms' | 'l
 export function readyJob(fields: ReadyFields): ReadyJob {
   const { jobId, revision, terms, attempts, lostAttempts, part } = fields;
   const scheduleId = scheduleIdOf(fields);
-  const { priority = 0, placement, placementKey, placementOptions } = terms;
+  const { priority = 0, placement, placementKey, placementOptions, limitKey } = terms;
   const job: ReadyJob = { jobId, revision, priority, placement, placementKey };
   if (scheduleId !== undefined) Object.assign(job, { scheduledBy: { scheduleId, step: part?.step } });
+  if (limitKey !== undefined) Object.assign(job, { limitKey });
   // Most jobs need none of the optional fields added below. Return early, since this may run for a million jobs.
   if (placementOptions === undefined && terms.ownPlacement === undefined && attempts.length === 0) return job;
   const lost = attempts.filter(({ state }) => state === 'lost');

@@ -27,6 +27,7 @@ export interface ReadyJob extends PlacementRequest {
   readonly revision: number;
   readonly priority: number;
   readonly placementKey: string;
+  readonly limitKey?: string;
   /** The ids of the workers on which an earlier attempt of this job was lost. Absent if there are none. */
   readonly lostOn?: readonly string[];
   /** Set if the job is a suspect: how many other suspects may share its worker, once isolation is in force. */
