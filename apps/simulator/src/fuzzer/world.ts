@@ -12,6 +12,9 @@ export const PIPELINES: readonly string[] = ['ingest', 'ingest.sum', 'report'];
 export const PIPELINE_QUEUE = 'pipelines';
 /** No request limits or pauses this queue, so that retries of nested workflows are seldom refused. */
 export const NESTING_QUEUE = 'nested';
+/** The queue of the jobs that are meant to be prefetched. The other queues usually have a setting that rules that out. */
+export const SHORT_QUEUE = 'short';
+export const LIMITS = ['customer', 'customer.2'] as const;
 export const KEYS = ['key', 'key/2'] as const;
 /** An idempotency key as a library generates it. */
 export const GENERATED_KEY = 'synod-auto-0b9e4c1a-7d52-4f3e-9a68-c2d41e5f7b80';

@@ -1,13 +1,13 @@
 import type { DefinitionKind } from '@synod/jobs';
 import type { Message } from '../drawing/draw-message.js';
-import { NOTIFICATIONS, QUEUES, SCHEDULES, WORKDAY_SETS } from '../world.js';
+import { LIMITS, NOTIFICATIONS, QUEUES, SCHEDULES, WORKDAY_SETS } from '../world.js';
 import { rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
 
 const NAMES: Readonly<Record<DefinitionKind, readonly string[]>> = {
   schedule: SCHEDULES,
   queue: QUEUES,
-  limit: ['customer'],
+  limit: LIMITS,
   workdays: WORKDAY_SETS,
   notification: NOTIFICATIONS,
 };

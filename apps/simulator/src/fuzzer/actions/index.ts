@@ -4,6 +4,7 @@ import { DEFINITION_ACTIONS } from './definitions.js';
 import { IDEMPOTENCY_KEY_ACTIONS } from './idempotency-keys.js';
 import { JOB_ACTIONS } from './jobs.js';
 import { LEADER_ACTIONS } from './leader.js';
+import { LIMIT_ACTIONS } from './limits.js';
 import { MESSAGE_ACTIONS } from './messages.js';
 import { NESTING_ACTIONS } from './nesting.js';
 import { OPERATOR_ACTIONS } from './operator.js';
@@ -36,6 +37,7 @@ export const ACTION_TYPES: ActionTypes = {
   ...PIPELINE_ACTIONS,
   ...DEFINITION_ACTIONS,
   ...QUEUE_KEY_ACTIONS,
+  ...LIMIT_ACTIONS,
   ...LEADER_ACTIONS,
   ...OPERATOR_ACTIONS,
   ...SSO_ACTIONS,

@@ -7,13 +7,11 @@ import { callRpc, received } from '../cluster/rpcs.js';
 import type { Message } from '../drawing/draw-message.js';
 import { idOf, isPrefetched, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
-import { capableWorker, ENTRY_NAMES, KEYS, QUEUES, SCHEDULES, SHORT_HANDLER, WORKERS } from '../world.js';
+import { capableWorker, ENTRY_NAMES, KEYS, QUEUES, SCHEDULES, SHORT_HANDLER, SHORT_QUEUE, WORKERS } from '../world.js';
 import { action, ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
 import { whileThereIsRoom } from './jobs.js';
 
-/** The other queues usually have a setting that rules prefetching out. */
-const SHORT_QUEUE = 'short';
 const GIVEN_BACK = { ...FAILURE, outcome: 'lost', exitCode: undefined, errorType: 'notStarted' } as const;
 
 /** Few random jobs may be prefetched, so these actions create such jobs, and small workers that run nothing else. */
@@ -115,6 +113,7 @@ function shortSpec({ dice }: Situation): Message {
   const variant = dice.pick<Message>([
     {},
     { array: { size: 3 } },
+    { limitKey: dice.pick(KEYS) },
     { cleanUpTimeoutMs: 1_000 },
     { uniqueKey: dice.pick(KEYS), onDuplicate: 'DUPLICATE_POLICY_DROP' },
     { uniqueKey: dice.pick(KEYS), uniqueForMs: 1_000 },

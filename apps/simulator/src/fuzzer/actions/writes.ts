@@ -7,12 +7,13 @@ import { action, weightOf } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
 import { DEFINITION_ACTIONS } from './definitions.js';
 import { JOB_ACTIONS } from './jobs.js';
+import { LIMIT_ACTIONS } from './limits.js';
 import { MESSAGE_ACTIONS } from './messages.js';
 import { QUEUE_KEY_ACTIONS } from './queue-keys.js';
 import { SCHEDULE_ACTIONS } from './schedules.js';
 
 const WRITE_RPCS = ['submitJob', 'submitJobs', ...Object.keys(WRITE_KINDS)];
-const REQUESTS = [JOB_ACTIONS, MESSAGE_ACTIONS, SCHEDULE_ACTIONS, DEFINITION_ACTIONS, QUEUE_KEY_ACTIONS]
+const REQUESTS = [JOB_ACTIONS, MESSAGE_ACTIONS, SCHEDULE_ACTIONS, DEFINITION_ACTIONS, QUEUE_KEY_ACTIONS, LIMIT_ACTIONS]
   .flatMap((actions) => Object.values(actions))
   .filter(({ rpc = '' }) => WRITE_RPCS.includes(rpc));
 

@@ -100,6 +100,7 @@ function queriesOf(view: JobsView): Record<string, unknown> {
     'limit keys': view
       .queues()
       .map(({ queue }) => KEYS.map((key) => [view.queueKeys.get(queue, key), view.queueKeys.load(queue, key)])),
+    'named limits': view.limits.all().map((limit) => [limit, KEYS.map((key) => view.limits.keys.get(limit.name, key))]),
     schedules: view.listSchedules('', 100).map((schedule) => [schedule, view.scheduleJobs(schedule.scheduleId)]),
     backlog: view.backlog(),
     'usage of values': view.values.usage(),

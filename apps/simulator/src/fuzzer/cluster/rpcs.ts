@@ -3,6 +3,8 @@ import {
   definitionRpcs,
   findingChildren,
   jobRpcs,
+  limitKeyRpcs,
+  limitRpcs,
   notificationRpcs,
   queueKeyRpcs,
   queueRpcs,
@@ -28,6 +30,8 @@ export type Rpcs = ReturnType<typeof jobRpcs> &
   ReturnType<typeof scheduleRpcs> &
   ReturnType<typeof queueRpcs> &
   ReturnType<typeof queueKeyRpcs> &
+  ReturnType<typeof limitRpcs> &
+  ReturnType<typeof limitKeyRpcs> &
   ReturnType<typeof definitionRpcs> &
   ReturnType<typeof notificationRpcs>;
 export type RpcName = keyof Rpcs;
@@ -71,6 +75,8 @@ export function createRpcs({ view, history, propose, wallMs }: RpcHost): Rpcs {
     ...scheduleRpcs(all),
     ...queueRpcs(all),
     ...queueKeyRpcs(all),
+    ...limitRpcs(all),
+    ...limitKeyRpcs(all),
     ...definitionRpcs(all),
     ...notificationRpcs(all),
   };

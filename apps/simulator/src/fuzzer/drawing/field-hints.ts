@@ -7,10 +7,12 @@ import {
   HANDLERS,
   GENERATED_KEY,
   KEYS,
+  LIMITS,
   NOTIFICATIONS,
   QUEUES,
   SCHEDULES,
   SECRETS,
+  SHORT_QUEUE,
   VALUES,
   WORKDAY_SETS,
 } from '../world.js';
@@ -66,6 +68,10 @@ const recentDate = ({ dice, nowMs }: Place) => utcDateAt(nowMs - dice.integer(0,
 const chanceOfValues = ({ dice, view }: Place) =>
   view.values.store() === undefined ? 0.01 : dice.habit('values', [0, 0.1, 0.3, 0.6]);
 const someValue = ({ dice }: Place) => (dice.chance(0.6) ? VALUES[0] : dice.pick(VALUES));
+const KNOWN_LIMIT = {
+  ...ALWAYS,
+  values: ({ dice, view }: Place) => dice.pickIfAny(view.limits.all())?.name ?? LIMITS[0],
+};
 const STORED_VALUE = { chance: chanceOfValues, values: someValue };
 
 /** Where no workflow is allowed, one is still drawn now and then, for the validators to refuse. */
@@ -79,7 +85,12 @@ function weightOfWorkflow(place: Place): number {
 
 /** Picks the revision of something that the request could be about, so that it is often the right one. */
 function someRevision({ dice, view, jobs }: Place): number {
-  const subjects = dice.pick<readonly { revision: number }[]>([jobs, view.queues(), view.listSchedules('', 2)]);
+  const subjects = dice.pick<readonly { revision: number }[]>([
+    jobs,
+    view.queues(),
+    view.limits.all(),
+    view.listSchedules('', 2),
+  ]);
   return dice.pickIfAny(subjects)?.revision ?? 0;
 }
 
@@ -286,6 +297,26 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'RateLimit.tokens': ALWAYS,
   'RateLimit.perMs': ALWAYS,
   'RateLimit.fixedWindow': { chance: 0.3 },
+
+  'SetLimitRequest.name': { ...ALWAYS, values: LIMITS },
+  'SetLimitRequest.settings': ALWAYS,
+  'LimitSettings.queues': { ...ALWAYS, values: [QUEUES, QUEUES, [...QUEUES, SHORT_QUEUE], [QUEUES[0]], [QUEUES[1]]] },
+  'PauseLimitRequest.name': KNOWN_LIMIT,
+  'PauseLimitRequest.forMs': { chance: 0.5, values: [0, 1_000, 60_000] },
+  'ResumeLimitRequest.name': KNOWN_LIMIT,
+  'ResetLimitRequest.name': KNOWN_LIMIT,
+  'DeleteLimitRequest.name': KNOWN_LIMIT,
+  'DeleteLimitRequest.force': { chance: 0.5 },
+  'SetLimitKeyRequest.name': KNOWN_LIMIT,
+  'SetLimitKeyRequest.limits': ALWAYS,
+  'SetLimitKeyRequest.ifRevision': {
+    chance: 0.15,
+    values: ({ dice, view }) => view.limits.keys.get(dice.pick(LIMITS), dice.pick(KEYS)).revision,
+  },
+  'PauseLimitKeyRequest.name': KNOWN_LIMIT,
+  'PauseLimitKeyRequest.forMs': { chance: 0.6, values: [0, 1_000, 60_000] },
+  'ResumeLimitKeyRequest.name': KNOWN_LIMIT,
+  'ResetLimitKeyRequest.name': KNOWN_LIMIT,
 
   'SetNotificationRequest.name': { ...ALWAYS, values: NOTIFICATIONS },
   'SetNotificationRequest.spec': ALWAYS,
