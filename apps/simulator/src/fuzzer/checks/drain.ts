@@ -56,7 +56,7 @@ function* commandsThatClearTheWay({ machine, maxFeatureLevel }: Cluster): Genera
   yield { type: 'setFeatureLevel', level: maxFeatureLevel };
   yield { type: 'setBacklogBudget', budgetBytes: PLENTY_BYTES };
   yield { type: 'setMemoryLimits', limits: [{ memberId: 'c1', totalBytes: PLENTY_BYTES, heapBytes: PLENTY_BYTES }] };
-  for (const { name } of machine.limits.all()) yield { type: 'deleteLimit', name, ifRevision: undefined, force: true };
+  for (const { name } of machine.limits.all()) yield { type: 'deleteLimit', name, force: true };
   for (const { queue } of machine.queues()) {
     for (const limitKey of [...machine.queueKeys.configured(queue)]) yield { type: 'resetQueueKey', queue, limitKey };
     yield { type: 'resetQueue', queue, ifRevision: undefined };
