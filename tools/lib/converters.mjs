@@ -48,6 +48,7 @@ const ALWAYS_PRESENT = {
   KeepPolicy: [],
   KeyLimits: [],
   KeepRule: [],
+  LimitSettings: ['queues', 'maxRunning', 'maxRunningPerKey'],
   SsoProvider: ['name', 'issuer', 'audience', 'rules'],
   SsoRule: ['claims', 'role'],
   QueueSettings: ['maxRunning', 'maxRunningPerKey', 'lostAfterMs'],

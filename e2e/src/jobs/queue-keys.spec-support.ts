@@ -63,7 +63,12 @@ export function testQueueKeys(clusterOf: () => LocalCluster): void {
     await client.queues.pauseKey('calls', 'acme', { forMs: 300 });
     const { jobId } = await client.submit({ queue: 'calls', limitKey: 'acme', exec: TRUE });
     expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded' });
-    expect(await client.queues.keys('calls')).toEqual({ busiest: [], configured: [], partial: false });
+    expect(await client.queues.keys('calls')).toEqual({
+      busiest: [],
+      configured: [],
+      withoutKey: { ready: 0, running: 0 },
+      partial: false,
+    });
   });
 
   it('the library lists more keys with settings than one page holds', async () => {

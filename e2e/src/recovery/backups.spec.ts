@@ -17,7 +17,7 @@ describe('automatic backups', () => {
   });
 
   /**
-   * Submits two jobs and configures a limit key. Then restarts the coordinators with backups turned on, so that even the
+   * Submits two jobs and configures limit keys. Then restarts the coordinators with backups turned on, so that even the
    * first backup has them.
    */
   const startWithJob = async (backupArgs: readonly string[], dirOf?: (id: string) => string): Promise<string> => {
@@ -34,6 +34,9 @@ describe('automatic backups', () => {
     await cluster.client.queues.set('tiers', { maxRunningPerKey: 1 });
     await cluster.client.queues.setKey('tiers', 'acme', { maxRunning: 5 });
     await cluster.client.queues.pauseKey('tiers', 'acme', { reason: 'unpaid' });
+    await cluster.client.limits.set('customer', { queues: ['mail', 'tiers'], maxRunningPerKey: 2 });
+    await cluster.client.limits.setKey('customer', 'globex', { maxRunning: 7 });
+    await cluster.client.limits.pauseKey('customer', 'globex', { reason: 'moving' });
     await cluster.client.submit({ exec: { command: 'true' }, queue: 'tiers', limitKey: 'other' });
     await Promise.all(cluster.coordinatorIds().map((id) => cluster.process(id).end('SIGKILL')));
     backupsEnabled = true;
@@ -77,6 +80,12 @@ describe('automatic backups', () => {
     expect(await restoredFrom(join(dirOf('c2'), name), jobId)).toBe('waiting');
     expect((await cluster.client.queues.keys('tiers')).configured).toMatchObject([
       { limitKey: 'acme', limits: { maxRunning: 5 }, paused: true, pauseReason: 'unpaid' },
+    ]);
+    expect(await cluster.client.limits.list()).toMatchObject([
+      { name: 'customer', settings: { queues: ['mail', 'tiers'], maxRunningPerKey: 2 }, ready: 1 },
+    ]);
+    expect((await cluster.client.limits.keys('customer')).configured).toMatchObject([
+      { limitKey: 'globex', limits: { maxRunning: 7 }, paused: true, pauseReason: 'moving' },
     ]);
     expect((await cluster.client.queues.getKey('tiers', 'other')).blockedBy).toBe('clusterFrozen');
   });

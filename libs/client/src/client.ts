@@ -80,6 +80,7 @@ import { readStream } from './connection/read-stream.js';
 import { jobProgress } from './output/job-progress.js';
 import type { JobProgress, ProgressOptions } from './output/progress.js';
 import { Definitions } from './admin/definitions.js';
+import { LimitsClient } from './admin/limits.js';
 import { QueuesClient } from './admin/queues.js';
 import { Schedules } from './schedules/schedules.js';
 import { Secrets } from './admin/secrets.js';
@@ -262,7 +263,7 @@ export class SynodClient {
     );
   }
 
-  /** Applies schedules, queues, working days and notifications declaratively, as `synod apply` does. */
+  /** Applies schedules, queues, limits, working days and notifications declaratively, as `synod apply` does. */
   readonly definitions: Definitions;
   /** Manages schedules, which submit jobs at recurring times. */
   readonly schedules: Schedules;
@@ -279,6 +280,8 @@ export class SynodClient {
   private readonly sendTurns = new ConcurrencyLimiter(MAX_CONCURRENT_SENDS);
   /** Manages queue settings, and reports job counts per queue. */
   readonly queues: QueuesClient;
+  /** Manages named limits, which count the jobs of several queues together. */
+  readonly limits: LimitsClient;
   /** Counts jobs, reports statistics, and acts on many jobs at once. */
   readonly bulk: JobSets;
   /** Manages notifications, which send alerts when something goes wrong. */
@@ -327,6 +330,7 @@ export class SynodClient {
     this.bulk = new JobSets(this.calls);
     this.notifications = new Notifications(this.calls);
     this.queues = new QueuesClient(this.calls);
+    this.limits = new LimitsClient(this.calls);
     this.access = new AccessClient(this.calls);
     this.sso = new SsoClient(this.calls);
   }

@@ -115,6 +115,8 @@ export type {
   KeepRule,
   PollPolicy,
   PreferredWorker,
+  Limit,
+  LimitSettings,
   Queue,
   QueueKey,
   QueueSettings,
@@ -249,7 +251,9 @@ export type { SafeguardName } from './worker/safeguards/all.js';
 export { SynodWorker } from './worker/worker.js';
 export type { SynodWorkerOptions } from './worker/worker.js';
 export type { QueuesClient } from './admin/queues.js';
-export type { QueueKeys } from './admin/queue-keys.js';
+export type { LimitsClient } from './admin/limits.js';
+export type { PauseOptions } from './admin/pause-fields.js';
+export type { KeysOptions, QueueKeys } from './admin/queue-keys.js';
 export type { JobChange } from './jobs/change-job.js';
 export type { AccessClient } from './admin/access.js';
 export type { SsoClient } from './sso/sso-client.js';

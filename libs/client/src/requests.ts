@@ -3,6 +3,7 @@
 export { within } from './convert/checks.js';
 export { scheduleSpecOf, scheduleSpecToWire } from './convert/schedule.js';
 export { specsToWire } from './convert/spec.js';
+export { setLimitRequest } from './admin/limits.js';
 export { setNotificationRequest } from './admin/notifications.js';
 export { setQueueRequest } from './admin/queues.js';
 export { detachLargePayloads } from './stored-values/large-payloads.js';

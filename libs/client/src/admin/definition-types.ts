@@ -1,20 +1,21 @@
-import type { QueueSettings } from '../generated/api-types.js';
+import type { LimitSettings, QueueSettings } from '../generated/api-types.js';
 import type { NotificationSpec } from './notifications.js';
 import type { ScheduleDefinition, ScheduleSpec } from '../schedules/schedule-types.js';
 import type { WorkdaysSpec } from '../schedules/workdays.js';
 
-export type DefinitionKind = 'workdays' | 'queue' | 'notification' | 'schedule';
+export type DefinitionKind = 'workdays' | 'queue' | 'limit' | 'notification' | 'schedule';
 
-/** A named schedule, queue, set of working days or notification. Exactly one of those four fields must be set. */
+/** A named schedule, queue, limit, set of working days or notification. Exactly one of those five fields must be set. */
 export interface Definition {
   readonly name: string;
   readonly schedule?: ScheduleDefinition | ScheduleSpec;
   readonly queue?: QueueSettings;
+  readonly limit?: LimitSettings;
   readonly workdays?: WorkdaysSpec;
   readonly notification?: NotificationSpec;
   /** The set that the definition belongs to. If omitted, an existing definition stays in its set. */
   readonly set?: string | undefined;
-  /** If true, a schedule or queue starts paused when it is created. It has no effect on one that already exists. */
+  /** If true, a schedule, queue or limit starts paused when it is created. It has no effect on an existing one. */
   readonly paused?: boolean | undefined;
   /** The file that holds the definition. Stored with a schedule and its jobs, for information only. */
   readonly file?: string | undefined;
@@ -45,7 +46,7 @@ export interface DefinitionChange {
    * calls are noticed.
    */
   readonly action: 'create' | 'update' | 'delete' | 'adopt' | 'none';
-  /** Pass this as `ifRevision` to `apply` or `prune`. It is not the revision of a schedule or queue. */
+  /** Pass this as `ifRevision` to `apply` or `prune`. It is not the revision of a schedule, queue or limit. */
   readonly revision: number;
   /** The definition in the cluster. Set for `update` and `delete`, unless the plan is too large. */
   readonly before: ShownDefinition | undefined;

@@ -26,9 +26,9 @@ export interface ApplyOptions extends CallOptions {
 }
 
 /**
- * Manages schedules, queues, sets of working days and notifications declaratively, as `synod apply` does. Available as
- * `client.definitions`. Get a `plan`, and then carry out its changes in order, with `apply` and `prune`. All calls are
- * safe to repeat, and are retried automatically.
+ * Manages schedules, queues, named limits, sets of working days and notifications declaratively, as `synod apply` does.
+ * Available as `client.definitions`. Get a `plan`, and then carry out its changes in order, with `apply` and `prune`.
+ * All calls are safe to repeat, and are retried automatically.
  */
 export class Definitions {
   static {
@@ -60,7 +60,7 @@ export class Definitions {
         ({ definitions: service }, once) =>
           callUnary(service, 'planDefinitions', request, {
             ...once,
-            metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
+            metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings', 'LimitSettings'),
           }),
         { ...options, enoughMs, deadlineMs: options.deadlineMs ?? this.calls.deadlineMs + enoughMs },
       ),
@@ -85,7 +85,7 @@ export class Definitions {
         ({ definitions }, once) =>
           callUnary(definitions, 'applyDefinition', request, {
             ...once,
-            metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
+            metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings', 'LimitSettings'),
           }),
         options,
       ),

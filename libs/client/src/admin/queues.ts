@@ -1,15 +1,24 @@
 import { callUnary, knownFieldsMetadata } from '@synod/rpc';
-import { readQueue, writeSetQueueKeyRequest, writeSetQueueRequest, type WireQueue } from '@synod/wire';
-import { refuseUnset, rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
+import { readQueue, writeSetQueueRequest, type WireQueue } from '@synod/wire';
+import { rejectBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { QUEUE_CALLS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls } from '../connection/calls.js';
-import { checked, required } from '../convert/checks.js';
+import { checked } from '../convert/checks.js';
 import { clientError } from '../errors.js';
 import type { KeyLimits, Queue, QueueKey, QueueSettings } from '../generated/api-types.js';
 import { wholeList } from '../connection/whole-list.js';
-import { checkedKey, queueKeyFromWire, type QueueKeys } from './queue-keys.js';
+import { KeyCalls, type KeyRpcs } from './key-calls.js';
+import { pauseFields, type PauseOptions } from './pause-fields.js';
+import type { KeysOptions, QueueKeys } from './queue-keys.js';
 
-const KEYS_PAGE_SIZE = 1_000;
+const KEY_RPCS: KeyRpcs = {
+  list: ({ queues }, queue, fields, once) => callUnary(queues, 'listQueueKeys', { queue, ...fields }, once),
+  get: ({ queues }, queue, fields, once) => callUnary(queues, 'getQueueKey', { queue, ...fields }, once),
+  set: ({ queues }, queue, fields, once) => callUnary(queues, 'setQueueKey', { queue, ...fields }, once),
+  pause: ({ queues }, queue, fields, once) => callUnary(queues, 'pauseQueueKey', { queue, ...fields }, once),
+  resume: ({ queues }, queue, fields, once) => callUnary(queues, 'resumeQueueKey', { queue, ...fields }, once),
+  reset: ({ queues }, queue, fields, once) => callUnary(queues, 'resetQueueKey', { queue, ...fields }, once),
+};
 
 /** Manages queue settings and reports job counts. Available as `client.queues`. Calls are retried automatically. */
 export class QueuesClient {
@@ -17,8 +26,12 @@ export class QueuesClient {
     rejectBadArguments(this.prototype, QUEUE_CALLS satisfies MethodRules<QueuesClient>);
   }
 
+  private readonly keyCalls: KeyCalls;
+
   /** @internal Use `client.queues`. */
-  constructor(private readonly calls: Calls) {}
+  constructor(private readonly calls: Calls) {
+    this.keyCalls = new KeyCalls(calls, KEY_RPCS);
+  }
 
   /** Lists the queues that have jobs or settings, sorted by name. */
   async list(options: CallOptions = {}): Promise<readonly Queue[]> {
@@ -62,10 +75,7 @@ export class QueuesClient {
    * Pauses a queue, so that none of its jobs start. Running attempts continue. With `forMs`, the pause ends by itself.
    * Such a timed pause never ends a manual one, and never shortens another, except that `forMs: 0` ends that one.
    */
-  async pause(
-    queue: string,
-    options: CallOptions & { readonly reason?: string; readonly forMs?: number } = {},
-  ): Promise<void> {
+  async pause(queue: string, options: PauseOptions = {}): Promise<void> {
     const request = { queue, ...pauseFields(options) };
     await this.calls.write(({ queues }, once) => callUnary(queues, 'pauseQueue', request, once), options);
   }
@@ -84,23 +94,8 @@ export class QueuesClient {
   }
 
   /** Lists a queue's limit keys with the largest backlogs, and all that have their own limits or are paused. */
-  async keys(queue: string, options: CallOptions = {}): Promise<QueueKeys> {
-    const busiest: QueueKey[] = [];
-    const configured: QueueKey[] = [];
-    let partial = false;
-    let pageToken = '';
-    do {
-      const request = { queue, pageSize: KEYS_PAGE_SIZE, pageToken };
-      const page = await this.calls.patiently(
-        ({ queues }, once) => callUnary(queues, 'listQueueKeys', request, once),
-        options,
-      );
-      busiest.push(...page.busiest.map(queueKeyFromWire));
-      configured.push(...page.configured.map(queueKeyFromWire));
-      partial ||= page.partial;
-      pageToken = page.nextPageToken;
-    } while (pageToken !== '');
-    return { busiest, configured, partial };
+  async keys(queue: string, options: KeysOptions = {}): Promise<QueueKeys> {
+    return this.keyCalls.list(queue, options);
   }
 
   /**
@@ -112,12 +107,7 @@ export class QueuesClient {
     key: string,
     options: CallOptions = {},
   ): Promise<QueueKey & { readonly partial: boolean }> {
-    const request = { queue, limitKey: checkedKey(key) };
-    const response = await this.calls.patiently(
-      ({ queues }, once) => callUnary(queues, 'getQueueKey', request, once),
-      options,
-    );
-    return { ...queueKeyFromWire(response.key), partial: response.partial };
+    return this.keyCalls.get(queue, key, options);
   }
 
   /**
@@ -132,42 +122,25 @@ export class QueuesClient {
     limits: KeyLimits,
     options: CallOptions & { readonly ifRevision?: number } = {},
   ): Promise<number> {
-    const request = writeSetQueueKeyRequest({
-      queue,
-      limitKey: checkedKey(key),
-      limits: checked('KeyLimits', required(limits, 'limits')),
-      ...checked('SetQueueKeyRequest', { ifRevision: options.ifRevision }),
-    });
-    const { revision } = await this.calls.change(
-      ({ queues }, once) => callUnary(queues, 'setQueueKey', request, once),
-      options,
-    );
-    return Number(revision);
+    return this.keyCalls.set(queue, key, limits, options);
   }
 
   /**
    * Pauses one limit key, as {@link pause} does a queue. The jobs of other keys are not held up.
    * @throws SynodClientError `failedPrecondition`, as for {@link setKey}
    */
-  async pauseKey(
-    queue: string,
-    key: string,
-    options: CallOptions & { readonly reason?: string; readonly forMs?: number } = {},
-  ): Promise<void> {
-    const request = { queue, limitKey: checkedKey(key), ...pauseFields(options) };
-    await this.calls.write(({ queues }, once) => callUnary(queues, 'pauseQueueKey', request, once), options);
+  async pauseKey(queue: string, key: string, options: PauseOptions = {}): Promise<void> {
+    return this.keyCalls.pause(queue, key, options);
   }
 
   /** Ends a limit key's manual pause and its timed pause. */
   async resumeKey(queue: string, key: string, options: CallOptions = {}): Promise<void> {
-    const request = { queue, limitKey: checkedKey(key) };
-    await this.calls.write(({ queues }, once) => callUnary(queues, 'resumeQueueKey', request, once), options);
+    return this.keyCalls.resume(queue, key, options);
   }
 
   /** Removes a limit key's own limits and resumes it. Its jobs are kept. */
   async resetKey(queue: string, key: string, options: CallOptions = {}): Promise<void> {
-    const request = { queue, limitKey: checkedKey(key) };
-    await this.calls.write(({ queues }, once) => callUnary(queues, 'resetQueueKey', request, once), options);
+    return this.keyCalls.reset(queue, key, options);
   }
 
   /**
@@ -207,13 +180,6 @@ export class QueuesClient {
       ...(moreInHistory !== undefined && { moreInHistory }),
     };
   }
-}
-
-function pauseFields(options: { readonly reason?: string; readonly forMs?: number }) {
-  refuseUnset(options, { forMs: 'pause without an end' });
-  const { reason = '', forMs } = options;
-  checked('PauseQueueRequest', { forMs });
-  return { reason, ...(forMs !== undefined && { forMs }) };
 }
 
 function queueFromWire(wire: WireQueue | null): Queue {

@@ -7,12 +7,17 @@ const NAME = needed('name');
 const QUEUE = needed('queue');
 const SCHEDULE_ID = needed('scheduleId');
 const AT_REVISION = { ifRevision: 'number', ...CALL } as const;
+const KEYS_OPTIONS = options({ search: 'string', ...CALL });
 const PAUSE = { forMs: 'number', reason: 'string', ...CALL } as const;
 
-/** The rule for the options of a call that affects a whole queue, where a caller may expect to name one limit key. */
-function withoutKey<Name extends string>(callForKey: string, rule: ArgumentRule<Name>): ArgumentRule<Name> {
+/** The rule for the options of a call that affects a whole queue or limit, where a caller may expect to name one key. */
+function forWhole<Name extends string>(
+  whole: 'queue' | 'limit',
+  callForKey: string,
+  rule: ArgumentRule<Name>,
+): ArgumentRule<Name> {
   return (given) => {
-    if (given !== undefined) refuseKey(given, callForKey);
+    if (given !== undefined) refuseKey(given, whole, callForKey);
     return rule(given);
   };
 }
@@ -20,17 +25,44 @@ function withoutKey<Name extends string>(callForKey: string, rule: ArgumentRule<
 export const QUEUE_CALLS = {
   list: [CALL_OPTIONS],
   get: [QUEUE, CALL_OPTIONS],
-  set: [QUEUE, needed('settings', 'object'), withoutKey('queues.setKey(queue, key, limits)', options(AT_REVISION))],
-  pause: [QUEUE, withoutKey('queues.pauseKey(queue, key)', options(PAUSE))],
-  resume: [QUEUE, withoutKey('queues.resumeKey(queue, key)', CALL_OPTIONS)],
-  reset: [QUEUE, withoutKey('queues.resetKey(queue, key)', CALL_OPTIONS)],
-  redrive: [QUEUE, withoutKey('bulk.retry({ filter: { queue, limitKey } })', options({ limit: 'number', ...CALL }))],
-  keys: [QUEUE, CALL_OPTIONS],
+  set: [
+    QUEUE,
+    needed('settings', 'object'),
+    forWhole('queue', 'queues.setKey(queue, key, limits)', options(AT_REVISION)),
+  ],
+  pause: [QUEUE, forWhole('queue', 'queues.pauseKey(queue, key)', options(PAUSE))],
+  resume: [QUEUE, forWhole('queue', 'queues.resumeKey(queue, key)', CALL_OPTIONS)],
+  reset: [QUEUE, forWhole('queue', 'queues.resetKey(queue, key)', CALL_OPTIONS)],
+  redrive: [
+    QUEUE,
+    forWhole('queue', 'bulk.retry({ filter: { queue, limitKey } })', options({ limit: 'number', ...CALL })),
+  ],
+  keys: [QUEUE, KEYS_OPTIONS],
   getKey: [QUEUE, CHECKED_LATER, CALL_OPTIONS],
   setKey: [QUEUE, CHECKED_LATER, CHECKED_LATER, options(AT_REVISION)],
   pauseKey: [QUEUE, CHECKED_LATER, options(PAUSE)],
   resumeKey: [QUEUE, CHECKED_LATER, CALL_OPTIONS],
   resetKey: [QUEUE, CHECKED_LATER, CALL_OPTIONS],
+} as const;
+
+export const LIMIT_CALLS = {
+  list: [CALL_OPTIONS],
+  get: [NAME, CALL_OPTIONS],
+  set: [
+    NAME,
+    needed('settings', 'object'),
+    forWhole('limit', 'limits.setKey(name, key, limits)', options(AT_REVISION)),
+  ],
+  pause: [NAME, forWhole('limit', 'limits.pauseKey(name, key)', options(PAUSE))],
+  resume: [NAME, forWhole('limit', 'limits.resumeKey(name, key)', CALL_OPTIONS)],
+  reset: [NAME, forWhole('limit', 'limits.resetKey(name, key)', options(AT_REVISION))],
+  delete: [NAME, forWhole('limit', 'limits.resetKey(name, key)', options({ force: 'boolean', ...AT_REVISION }))],
+  keys: [NAME, KEYS_OPTIONS],
+  getKey: [NAME, CHECKED_LATER, CALL_OPTIONS],
+  setKey: [NAME, CHECKED_LATER, CHECKED_LATER, options(AT_REVISION)],
+  pauseKey: [NAME, CHECKED_LATER, options(PAUSE)],
+  resumeKey: [NAME, CHECKED_LATER, CALL_OPTIONS],
+  resetKey: [NAME, CHECKED_LATER, CALL_OPTIONS],
 } as const;
 
 export const BULK_CALLS = {

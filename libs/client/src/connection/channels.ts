@@ -14,6 +14,7 @@ import {
   type ClusterServiceClient,
   type DefinitionServiceClient,
   type JobServiceClient,
+  type LimitServiceClient,
   type NotificationServiceClient,
   type PlacementServiceClient,
   type QueueServiceClient,
@@ -54,6 +55,7 @@ export interface Coordinator {
   readonly jobs: JobServiceClient;
   /** The job service on a connection that doesn't keep the process alive, for a stream that stays open. */
   readonly backgroundJobs: JobServiceClient;
+  readonly limits: LimitServiceClient;
   readonly notifications: NotificationServiceClient;
   readonly queues: QueueServiceClient;
   readonly workers: WorkerServiceClient;
@@ -189,6 +191,9 @@ export class Channels {
       },
       get definitions() {
         return clientOf('DefinitionService');
+      },
+      get limits() {
+        return clientOf('LimitService');
       },
       get notifications() {
         return clientOf('NotificationService');

@@ -19,6 +19,7 @@ import type {
   WorkerScheduling,
   WorkerState,
   KeyLimits,
+  LimitSettings,
   QueueSettings,
   ValueRef,
   WaitTaskSpec,
@@ -71,6 +72,7 @@ export type {
   KeepPolicy,
   KeepRule,
   KeyLimits,
+  LimitSettings,
   LinesQuery,
   Mount,
   Parameter,
@@ -1527,6 +1529,35 @@ export interface PlacementSimulation {
   readonly attemptsLeaving: number;
   /** The effect on each online or added worker, sorted by id. */
   readonly workers: readonly WorkerEffect[];
+}
+
+/** A named limit's settings, and the job counts of its queues together. */
+export interface Limit {
+  readonly name: string;
+  /** The queues are sorted by name. */
+  readonly settings: LimitSettings;
+  /** Whether the limit is paused until somebody resumes it. A timed pause sets `pausedUntilMs` instead. */
+  readonly paused: boolean;
+  readonly pauseReason: string;
+  /** When the limit's timed pause ends, in Unix milliseconds. Unset if there is none. */
+  readonly pausedUntilMs: number | undefined;
+  /** A number that increases with each change to the limit, except for timed pauses and changes to its keys. */
+  readonly revision: number;
+  /** The number of jobs in the state `ready`. */
+  readonly ready: number;
+  /** The number of jobs with an active attempt. */
+  readonly running: number;
+  /** How many more attempts the limit's rate allows to start right now. Unset if the limit has no rate. */
+  readonly tokens: number | undefined;
+  /**
+   * When the limit's rate will allow the next attempt to start, in Unix milliseconds. Set only while it allows
+   * none.
+   */
+  readonly nextTokenMs: number | undefined;
+  /** The number of keys that have their own limits or are paused. */
+  readonly configuredKeys: number;
+  /** The set that the limit was applied under (see DefinitionService). Unset if it is in no set. */
+  readonly set: string | undefined;
 }
 
 /** What would happen to a job or a step if it were submitted now, on its own. */

@@ -791,6 +791,22 @@ export interface KeyLimits {
   readonly rate?: RateLimit | undefined;
 }
 
+/** The queues of a named limit, and what their jobs may do together. */
+export interface LimitSettings {
+  /** From 1 to 32 queues. They need not exist yet. A queue can be in at most 4 named limits. */
+  readonly queues: readonly string[];
+  /** The maximum number of concurrent attempts. By default (0), there is no limit. */
+  readonly maxRunning?: number | undefined;
+  /**
+   * The maximum number of concurrent attempts among jobs with the same `limitKey`, at most 10,000. By default
+   * (0), there is no limit.
+   */
+  readonly maxRunningPerKey?: number | undefined;
+  readonly rate?: RateLimit | undefined;
+  /** A rate limit that applies to each `limitKey` separately. Jobs without a key are not limited. */
+  readonly ratePerKey?: RateLimit | undefined;
+}
+
 /** Selects a range of lines from a job's output. */
 export interface LinesQuery {
   /** The attempt to read. The default (0) is the last attempt. */

@@ -12,6 +12,7 @@ const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => (
   settings,
   paused: false,
   pauseReason: '',
+  limits: [],
   pausedUntilMs: undefined,
   set: undefined,
   revision: 1,

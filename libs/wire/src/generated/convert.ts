@@ -3262,18 +3262,15 @@ export interface ReadLimitSettings {
   readonly queues: readonly (string)[];
   readonly maxRunning: number;
   readonly maxRunningPerKey: number;
-  readonly rate: ReadRateLimit | undefined;
-  readonly ratePerKey: ReadRateLimit | undefined;
+  readonly rate?: ReadRateLimit;
+  readonly ratePerKey?: ReadRateLimit;
 }
 
 export function readLimitSettings(wire: WireLimitSettings): ReadLimitSettings {
-  return {
-    queues: wire.queues,
-    maxRunning: wire.maxRunning,
-    maxRunningPerKey: wire.maxRunningPerKey,
-    rate: wire.rate ? readRateLimit(wire.rate) : undefined,
-    ratePerKey: wire.ratePerKey ? readRateLimit(wire.ratePerKey) : undefined,
-  };
+  const read: Writable<ReadLimitSettings> = { queues: wire.queues, maxRunning: wire.maxRunning, maxRunningPerKey: wire.maxRunningPerKey };
+  if (wire.rate) read.rate = readRateLimit(wire.rate);
+  if (wire.ratePerKey) read.ratePerKey = readRateLimit(wire.ratePerKey);
+  return read;
 }
 
 export interface ReadSsoProvider {

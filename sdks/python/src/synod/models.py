@@ -1440,6 +1440,21 @@ class KeyLimits(TypedDict, total=False):
     """A rate limit that replaces rate_per_key."""
 
 
+class LimitSettings(TypedDict, total=False):
+    """The queues of a named limit, and what their jobs may do together."""
+
+    queues: Sequence[str]
+    """From 1 to 32 queues. They need not exist yet. A queue can be in at most 4 named limits."""
+    max_running: int
+    """The maximum number of concurrent attempts. By default (0), there is no limit."""
+    max_running_per_key: int
+    """The maximum number of concurrent attempts among jobs with the same limit_key, at most 10,000. By
+    default (0), there is no limit."""
+    rate: RateLimit
+    rate_per_key: RateLimit
+    """A rate limit that applies to each limit_key separately. Jobs without a key are not limited."""
+
+
 class ScheduleSpec(TypedDict, total=False):
     """The fields of the message ScheduleSpec."""
 
@@ -1705,21 +1720,6 @@ class NotificationSpec(TypedDict, total=False):
     signing_key: str
     """The key that signs webhooks: `whsec_` followed by 24 to 64 bytes in base64. If empty, the
     notification keeps its current key. If it has no key yet, one is generated."""
-
-
-class LimitSettings(TypedDict, total=False):
-    """The queues of a named limit, and what their jobs may do together."""
-
-    queues: Sequence[str]
-    """From 1 to 32 queues. They need not exist yet. A queue can be in at most 4 named limits."""
-    max_running: int
-    """The maximum number of concurrent attempts. By default (0), there is no limit."""
-    max_running_per_key: int
-    """The maximum number of concurrent attempts among jobs with the same limit_key, at most 10,000. By
-    default (0), there is no limit."""
-    rate: RateLimit
-    rate_per_key: RateLimit
-    """A rate limit that applies to each limit_key separately. Jobs without a key are not limited."""
 
 
 class SecretUpdate(TypedDict, total=False):
@@ -2887,6 +2887,35 @@ class Queue:
     """When the present window of a rate with fixed windows ends. Unset if no window is open."""
     limits: Sequence[str] = dataclasses.field(default_factory=list)
     """The named limits that the queue is in (see LimitService), sorted by name."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Limit:
+    """A named limit's settings, and the job counts of its queues together."""
+
+    name: str = ""
+    settings: LimitSettings = dataclasses.field(default_factory=lambda: LimitSettings())
+    """The queues are sorted by name."""
+    paused: bool = False
+    """Whether the limit is paused until somebody resumes it. A timed pause sets `paused_until` instead."""
+    pause_reason: str = ""
+    paused_until: dt.datetime | None = None
+    """When the limit's timed pause ends. Unset if there is none."""
+    revision: int = 0
+    """A number that increases with each change to the limit, except for timed pauses and changes to its
+    keys."""
+    ready: int = 0
+    """The number of jobs in the state READY."""
+    running: int = 0
+    """The number of jobs with an active attempt."""
+    tokens: int | None = None
+    """How many more attempts the limit's rate allows to start right now. Unset if the limit has no rate."""
+    next_token: dt.datetime | None = None
+    """When the limit's rate will allow the next attempt to start. Set only while it allows none."""
+    configured_keys: int = 0
+    """The number of keys that have their own limits or are paused."""
+    set: str | None = None
+    """The set that the limit was applied under (see DefinitionService). Unset if it is in no set."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

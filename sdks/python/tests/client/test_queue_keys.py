@@ -63,7 +63,7 @@ def test_a_key_keeps_its_limits_and_its_timed_pause_until_it_is_reset(
 def test_the_asynchronous_client_lists_the_keys_of_all_pages(
     synod_cluster: LocalCluster, queue: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("synod.client._async.queues._KEYS_PAGE_SIZE", 1)
+    monkeypatch.setattr("synod.client._async.keys._PAGE_SIZE", 1)
 
     async def configure_and_list() -> QueueKeys:
         async with AsyncClient(synod_cluster.addresses) as client:

@@ -1,9 +1,11 @@
-"""What the calls for a queue's limit keys have in common."""
+"""What the calls for queues, named limits and their limit keys have in common."""
 
+from datetime import timedelta
 from typing import Any
 
+from synod.client._bulk import OMITTED
 from synod.client._decode import decode
-from synod.client._encode import encode
+from synod.client._encode import encode, to_milliseconds
 from synod.errors import InvalidArgumentError
 from synod.models import QueueKey
 
@@ -19,3 +21,10 @@ def checked_limit_key(limit_key: str | None) -> str:
 def decode_key(key: dict[str, Any], partial: bool) -> QueueKey:
     """`partial` is the field of the response that contains the key."""
     return decode(QueueKey, {**key, "partial": partial})
+
+
+def pause_body(reason: str, for_: timedelta | None) -> dict[str, object]:
+    if for_ is None:
+        problem = "is None, which would pause without an end: give a timedelta, or leave it out"
+        raise InvalidArgumentError.for_field("for_", problem)
+    return {"reason": reason, "forMs": None if for_ is OMITTED else to_milliseconds(for_, "for_")}

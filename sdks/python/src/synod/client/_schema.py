@@ -459,6 +459,13 @@ FIELDS: dict[str, dict[str, Field]] = {
         "max_running": Field("maxRunning", "int32", has_presence=True),
         "rate": Field("rate", "RateLimit", has_presence=True),
     },
+    "LimitSettings": {
+        "queues": Field("queues", "string", is_list=True),
+        "max_running": Field("maxRunning", "int32"),
+        "max_running_per_key": Field("maxRunningPerKey", "int32"),
+        "rate": Field("rate", "RateLimit", has_presence=True),
+        "rate_per_key": Field("ratePerKey", "RateLimit", has_presence=True),
+    },
     "ScheduleSpec": {
         "timing": Field("timing", "Timing", has_presence=True),
         "job": Field("job", "JobSpec", has_presence=True),
@@ -570,13 +577,6 @@ FIELDS: dict[str, dict[str, Field]] = {
         "schedule": Field("schedule", "string"),
         "labels": Field("labels", "string", is_map=True),
         "signing_key": Field("signingKey", "string"),
-    },
-    "LimitSettings": {
-        "queues": Field("queues", "string", is_list=True),
-        "max_running": Field("maxRunning", "int32"),
-        "max_running_per_key": Field("maxRunningPerKey", "int32"),
-        "rate": Field("rate", "RateLimit", has_presence=True),
-        "rate_per_key": Field("ratePerKey", "RateLimit", has_presence=True),
     },
     "SecretUpdate": {
         "value": Field("value", "string", has_presence=True),
@@ -1061,6 +1061,20 @@ FIELDS: dict[str, dict[str, Field]] = {
         "ready_by_priority": Field("readyByPriority", "int32", is_map=True),
         "window_end": Field("windowEndMs", "time", has_presence=True),
         "limits": Field("limits", "string", is_list=True),
+    },
+    "Limit": {
+        "name": Field("name", "string"),
+        "settings": Field("settings", "LimitSettings", has_presence=True),
+        "paused": Field("paused", "bool"),
+        "pause_reason": Field("pauseReason", "string"),
+        "paused_until": Field("pausedUntilMs", "time", has_presence=True),
+        "revision": Field("revision", "int64"),
+        "ready": Field("ready", "int32"),
+        "running": Field("running", "int32"),
+        "tokens": Field("tokens", "int32", has_presence=True),
+        "next_token": Field("nextTokenMs", "time", has_presence=True),
+        "configured_keys": Field("configuredKeys", "int32"),
+        "set": Field("set", "string", has_presence=True),
     },
     "RedriveResult": {
         "redriven": Field("redriven", "int32"),

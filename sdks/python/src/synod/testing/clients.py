@@ -15,6 +15,7 @@ from synod._default_client import submitting_to
 from synod.client import AsyncClient, Client, JobId, Progress, Workflow
 from synod.client._async.calls import AsyncCalls
 from synod.client._async.definitions import AsyncDefinitions
+from synod.client._async.limits import AsyncLimits
 from synod.client._async.queues import AsyncQueues
 from synod.client._async.secrets import AsyncSecrets
 from synod.client._async.sso import AsyncSso
@@ -25,6 +26,7 @@ from synod.client._request import Request
 from synod.client._settings import Settings
 from synod.client._sync.calls import Calls
 from synod.client._sync.definitions import Definitions
+from synod.client._sync.limits import Limits
 from synod.client._sync.queues import Queues
 from synod.client._sync.secrets import Secrets
 from synod.client._sync.sso import Sso
@@ -71,6 +73,7 @@ class TestClient(Client):
         self._submitter = ""
         self.schedules = RecordedSchedules(self._calls, self._jobs)
         self.queues = Queues(self._calls)
+        self.limits = Limits(self._calls)
         self.secrets = Secrets(self._calls)
         self.sso = Sso(self._calls)
         self.definitions = Definitions(self._calls, self._submitter)
@@ -209,6 +212,7 @@ class AsyncTestClient(AsyncClient):
         self._submitter = ""
         self.schedules = AsyncRecordedSchedules(self._calls, self._jobs)
         self.queues = AsyncQueues(self._calls)
+        self.limits = AsyncLimits(self._calls)
         self.secrets = AsyncSecrets(self._calls)
         self.sso = AsyncSso(self._calls)
         self.definitions = AsyncDefinitions(self._calls, self._submitter)

@@ -16,6 +16,7 @@ from synod._clock import monotonic_seconds
 from synod._limit_keys import default_key, without_inheritance
 from synod.client._async.calls import AsyncCalls
 from synod.client._async.definitions import AsyncDefinitions
+from synod.client._async.limits import AsyncLimits
 from synod.client._async.queues import AsyncQueues
 from synod.client._async.schedules import AsyncSchedules
 from synod.client._async.secrets import AsyncSecrets
@@ -91,9 +92,10 @@ class AsyncClient:
     Attributes:
         schedules: The methods for schedules.
         queues: The methods for queues.
+        limits: The methods for named limits, which span queues.
         secrets: The methods for named secrets.
         sso: The methods for single sign-on.
-        definitions: The methods that apply schedules, queues, working days and notifications.
+        definitions: The methods that apply schedules, queues, limits, working days and notifications.
     """
 
     def __init__(
@@ -130,6 +132,7 @@ class AsyncClient:
         self._inherit_limit_key = optional_bool(inherit_limit_key, "inherit_limit_key")
         self.schedules = AsyncSchedules(self._calls, submitter)
         self.queues = AsyncQueues(self._calls)
+        self.limits = AsyncLimits(self._calls)
         self.secrets = AsyncSecrets(self._calls)
         self.sso = AsyncSso(self._calls)
         self.definitions = AsyncDefinitions(self._calls, submitter)

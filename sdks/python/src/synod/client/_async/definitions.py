@@ -1,22 +1,24 @@
 """The client's methods for applying definitions."""
 
 from collections.abc import Iterable, Sequence
+from typing import Any
 
 from synod import models
 from synod.client._async.calls import AsyncCalls
 from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._request import PATIENT_TRY_SECONDS, Request
+from synod.errors import ConflictError
 
 _PLAN_SECONDS_PER_DEFINITION = 0.005
 """A try of `plan` gets this much more time for each definition, all of which the coordinator has to validate."""
 
 
 class AsyncDefinitions:
-    """Manages schedules, queues, working days and notifications as `synod apply` does. This is `client.definitions`.
+    """Manages schedules, queues and the other definitions as `synod apply` does. This is `client.definitions`.
 
-    A definition is a dict with a `name`, and one of `schedule`, `queue`, `workdays` and `notification`. Get a `plan`,
-    and then carry out its changes in order, with `apply` and `prune`. All calls are safe to repeat.
+    A definition is a dict with a `name`, and one of `schedule`, `queue`, `limit`, `workdays` and `notification`. Get a
+    `plan`, and then carry out its changes in order, with `apply` and `prune`. All calls are safe to repeat.
     """
 
     def __init__(self, calls: AsyncCalls, submitter: str) -> None:
@@ -71,20 +73,31 @@ class AsyncDefinitions:
         return decode(models.PrunedDefinition, answer)
 
     async def export(self) -> Sequence[models.Definition]:
-        """Return the cluster's working days, queue settings and schedules, in the order in which to apply them.
+        """Return the cluster's working days, limits, queue settings and schedules, in the order in which to apply them.
 
         As with `synod cluster export`, secret values are masked and notifications are left out. A schedule names its
         files only by their id.
         """
         workdays = (await self._calls.send(Request("GET", "/v1/workdays")))["workdays"]
         queues = await self._calls.whole_list(Request("GET", "/v1/queues"), "queues")
+        limits = await self._limits()
         schedules = [each async for each in self._calls.paginate(Request("GET", "/v1/schedules"), "schedules")]
         # The fields `set` and `paused` have the same names in these lists as in a definition.
         listed = [
             *({**each, "workdays": each["spec"]} for each in workdays),
+            *({**each, "limit": each["settings"]} for each in limits),
             *({**each, "name": each["queue"], "queue": each.get("settings", {})} for each in queues),
             *({**each, "name": each["scheduleId"], "schedule": each["spec"]} for each in schedules),
         ]
         definitions = (decode(models.Definition, each) for each in listed)
         # A queue is also listed if it only has jobs.
         return [each for each in definitions if each.get("queue") != {} or "set" in each or "paused" in each]
+
+    async def _limits(self) -> Any:
+        """A cluster that hasn't been upgraded from 0.8 yet has no named limits, and is exported without them."""
+        try:
+            return (await self._calls.send(Request("GET", "/v1/limits")))["limits"]
+        except ConflictError as error:
+            if error.reason == "FEATURE_LEVEL_TOO_LOW":
+                return []
+            raise

@@ -7,14 +7,12 @@ from typing_extensions import Unpack
 
 from synod import models
 from synod.client._async.calls import AsyncCalls
+from synod.client._async.keys import AsyncKeyCalls
 from synod.client._bulk import OMITTED
 from synod.client._decode import decode
-from synod.client._encode import encode, to_milliseconds
-from synod.client._queue_keys import checked_limit_key, decode_key
+from synod.client._encode import encode
+from synod.client._queue_keys import pause_body
 from synod.client._request import Request, path_of
-from synod.errors import InvalidArgumentError
-
-_KEYS_PAGE_SIZE = 1_000
 
 
 class AsyncQueues:
@@ -22,6 +20,7 @@ class AsyncQueues:
 
     def __init__(self, calls: AsyncCalls) -> None:
         self._calls = calls
+        self._keys = AsyncKeyCalls(calls, "queues")
 
     async def list(self) -> Sequence[models.Queue]:
         """Return the queues that have jobs or settings."""
@@ -48,7 +47,7 @@ class AsyncQueues:
         With `for_`, the pause ends by itself. Such a timed pause never ends a manual one, and never shortens another,
         except that a duration of zero ends that one.
         """
-        await self._calls.send(Request("POST", path_of("queues", queue, ":pause"), _pause_body(reason, for_)))
+        await self._calls.send(Request("POST", path_of("queues", queue, ":pause"), pause_body(reason, for_)))
 
     async def resume(self, queue: str) -> None:
         """Let a paused queue start jobs again."""
@@ -59,27 +58,16 @@ class AsyncQueues:
         request = Request("POST", path_of("queues", queue, ":redrive"), {"limit": limit})
         return decode(models.RedriveResult, await self._calls.send_once(request))
 
-    async def keys(self, queue: str) -> models.QueueKeys:
-        """Return the queue's busiest limit keys, and all that are paused or have their own limits."""
-        busiest: list[models.QueueKey] = []
-        configured: list[models.QueueKey] = []
-        partial = False
-        page_token = None
-        while True:
-            query = {"pageSize": _KEYS_PAGE_SIZE, "pageToken": page_token}
-            page = await self._calls.send_patiently(Request("GET", path_of("queues", queue, "/keys"), query=query))
-            busiest += [decode_key(key, page["partial"]) for key in page["busiest"]]
-            configured += [decode_key(key, page["partial"]) for key in page["configured"]]
-            partial = partial or page["partial"]
-            page_token = page["nextPageToken"]
-            if not page_token:
-                return models.QueueKeys(busiest=busiest, configured=configured, partial=partial)
+    async def keys(self, queue: str, *, search: str | None = None) -> models.QueueKeys:
+        """Return the queue's busiest limit keys, and all that are paused or have their own limits.
+
+        With `search`, only the keys that contain this text are returned. Case is ignored.
+        """
+        return await self._keys.list(queue, search)
 
     async def get_key(self, queue: str, limit_key: str) -> models.QueueKey:
         """Return a limit key's settings and the numbers of its jobs, even if it has neither."""
-        query = {"limitKey": checked_limit_key(limit_key)}
-        answer = await self._calls.send_patiently(Request("GET", path_of("queues", queue, "/key"), query=query))
-        return decode_key(answer["key"], answer["partial"])
+        return await self._keys.get(queue, limit_key)
 
     async def set_key(
         self, queue: str, limit_key: str, *, if_revision: int | None = None, **limits: Unpack[models.KeyLimits]
@@ -89,32 +77,16 @@ class AsyncQueues:
         Where a limit is left out, the queue's limit for each key applies. A pause stays. This method, `pause_key`,
         `resume_key` and `reset_key` raise `ConflictError` unless the queue has `max_running_per_key`.
         """
-        body = {
-            "limitKey": checked_limit_key(limit_key),
-            "limits": encode("KeyLimits", limits),
-            "ifRevision": if_revision,
-        }
-        answer = await self._calls.send_patiently(Request("PUT", path_of("queues", queue, "/key"), body))
-        return int(answer["revision"])
+        return await self._keys.set(queue, limit_key, limits, if_revision)
 
     async def pause_key(self, queue: str, limit_key: str, *, reason: str = "", for_: timedelta = OMITTED) -> None:
         """Stop starting the jobs of one limit key, by the rules of `pause`. The jobs of other keys go on."""
-        body = {"limitKey": checked_limit_key(limit_key), **_pause_body(reason, for_)}
-        await self._calls.send(Request("POST", path_of("queues", queue, "/key:pause"), body))
+        await self._keys.pause(queue, limit_key, reason, for_)
 
     async def resume_key(self, queue: str, limit_key: str) -> None:
         """Let a paused limit key start jobs again."""
-        body = {"limitKey": checked_limit_key(limit_key)}
-        await self._calls.send(Request("POST", path_of("queues", queue, "/key:resume"), body))
+        await self._keys.resume(queue, limit_key)
 
     async def reset_key(self, queue: str, limit_key: str) -> None:
         """Remove a limit key's own limits and its pause. Its jobs stay."""
-        query = {"limitKey": checked_limit_key(limit_key)}
-        await self._calls.send(Request("DELETE", path_of("queues", queue, "/key"), query=query))
-
-
-def _pause_body(reason: str, for_: timedelta | None) -> dict[str, object]:
-    if for_ is None:
-        problem = "is None, which would pause without an end: give a timedelta, or leave it out"
-        raise InvalidArgumentError.for_field("for_", problem)
-    return {"reason": reason, "forMs": None if for_ is OMITTED else to_milliseconds(for_, "for_")}
+        await self._keys.reset(queue, limit_key)

@@ -19,6 +19,7 @@ from synod._clock import monotonic_seconds
 from synod._limit_keys import default_key, without_inheritance
 from synod.client._sync.calls import Calls
 from synod.client._sync.definitions import Definitions
+from synod.client._sync.limits import Limits
 from synod.client._sync.queues import Queues
 from synod.client._sync.schedules import Schedules
 from synod.client._sync.secrets import Secrets
@@ -94,9 +95,10 @@ class Client:
     Attributes:
         schedules: The methods for schedules.
         queues: The methods for queues.
+        limits: The methods for named limits, which span queues.
         secrets: The methods for named secrets.
         sso: The methods for single sign-on.
-        definitions: The methods that apply schedules, queues, working days and notifications.
+        definitions: The methods that apply schedules, queues, limits, working days and notifications.
     """
 
     def __init__(
@@ -133,6 +135,7 @@ class Client:
         self._inherit_limit_key = optional_bool(inherit_limit_key, "inherit_limit_key")
         self.schedules = Schedules(self._calls, submitter)
         self.queues = Queues(self._calls)
+        self.limits = Limits(self._calls)
         self.secrets = Secrets(self._calls)
         self.sso = Sso(self._calls)
         self.definitions = Definitions(self._calls, submitter)
