@@ -13,6 +13,7 @@ import { addEventsCommand } from './commands/jobs/events.js';
 import { addImportCommand } from './commands/definitions/import.js';
 import { addJobCommand } from './commands/jobs/job.js';
 import { addJobsCommand } from './commands/jobs/jobs.js';
+import { addLimitCommand } from './commands/limits/limit.js';
 import { addLoginCommands } from './commands/security/login.js';
 import { addNotifyCommand } from './commands/definitions/notify.js';
 import { addWorkdaysCommand } from './commands/schedules/workdays.js';
@@ -102,6 +103,7 @@ function addCommands(root: UsageCommand, session: CliSession, dev: DevCommandMod
   addWorkdaysCommand(root, session);
   addImportCommand(root, session);
   addQueueCommand(root, session);
+  addLimitCommand(root, session);
   addNotifyCommand(root, session);
 
   root.commandsGroup('Operate the cluster:');

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { Examples } from '../harness/examples.js';
 import { LocalCluster, untilPasses } from '../index.js';
+import { testLimitCommands } from './limit-commands.spec-support.js';
 import { testQueueKeys } from './queue-keys.spec-support.js';
 
 const UNSET = { maxRunning: 0, maxRunningPerKey: 0, lostAfterMs: 0 };
@@ -36,6 +37,7 @@ describe('the settings of queues that share a cluster', () => {
   });
 
   testQueueKeys(() => cluster);
+  testLimitCommands(() => cluster);
 
   it('a payload is corrected while its job waits, and after the job has moved to the history', async () => {
     const { client } = cluster;

@@ -78,6 +78,15 @@ export const RESOURCES: Readonly<Record<string, Resource>> = {
       'worker undrain': 'undrain uncordon resume? enable?',
     },
   },
+  limit: {
+    names: 'limits',
+    commands: {
+      'limit list': 'list ls get status',
+      'limit show': 'show get describe inspect status info',
+      'limit set': 'edit? update? change? create? add?',
+      'limit delete': 'rm? remove?',
+    },
+  },
   cluster: {
     names: 'coordinator coordinators member members server servers',
     commands: {

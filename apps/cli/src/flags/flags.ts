@@ -49,9 +49,11 @@ export function withExamples(command: Command, examples: readonly (readonly [lin
   });
 }
 
-/** Trims whitespace from id, queue and token arguments, because users paste them from tables and emails. */
+/** Trims whitespace from id, queue, limit and token arguments, because users paste them from tables and emails. */
 export function trimIds(command: Command): void {
-  for (const argument of command.registeredArguments.filter((it) => ['id', 'queue', 'token'].includes(it.name()))) {
+  for (const argument of command.registeredArguments.filter((it) =>
+    ['id', 'queue', 'limit', 'token'].includes(it.name()),
+  )) {
     if (argument.variadic) argument.argParser((text: string, previous: string[] = []) => [...previous, text.trim()]);
     else argument.argParser((text) => text.trim());
   }

@@ -108,6 +108,7 @@ export function jobText(
   if (job.journal?.restarts) lines.push(['restarts', String(job.journal.restarts)]);
   const patches = Object.entries(job.journal?.patches ?? {}).map(([name, isPatched]) => `${name}=${isPatched}`);
   if (patches.length > 0) lines.push(['patched', patches.join(', ')]);
+  if (spec.limitKey) lines.push(['limit key', spec.limitKey]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
   if (spec.limitKeyFrom) lines.push(['key from', spec.limitKeyFrom]);
   if (spec.alias) lines.push(['alias', spec.alias]);

@@ -29,6 +29,7 @@ import {
 import { FAKE_ACCESS } from './fake-access.spec-support.js';
 import { FakeBundles } from './fake-bundles.spec-support.js';
 import { FakeValues } from './fake-values.spec-support.js';
+import { fakeLimits } from './fake-limits.spec-support.js';
 import { fakeNotifications, JOB_SET_ANSWERS } from './fake-insights.spec-support.js';
 
 interface Watcher {
@@ -277,6 +278,7 @@ export class FakeCluster {
         return {};
       }),
     });
+    server.addService(services.LimitService, fakeLimits());
     server.addService(services.NotificationService, fakeNotifications([]));
     server.addService(services.ScheduleService, {
       setSchedule: unimplemented,

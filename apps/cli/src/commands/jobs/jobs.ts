@@ -9,6 +9,7 @@ import { notKeptText } from '../../output/not-kept-text.js';
 import { purposeColumns } from '../../output/parameter-text.js';
 import { duration, localTime, shortLocalTime } from '../../output/times.js';
 import type { CliSession } from '../../session/session.js';
+import { shellWord } from '../../text/shell-word.js';
 import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js';
 import { outdatedDaysOf, repairAdvice } from '../cluster/repair-advice.js';
 
@@ -86,6 +87,7 @@ function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAtt
     return [
       ...leading,
       { title: 'queue', value: (job: Job) => job.spec.queue ?? '', shrinks: true },
+      ...keyColumns(jobs),
       { title: 'task', value: (job: Job) => taskWithProgress(job), shrinks: true },
       { title: 'cause', value: attentionCause },
     ];
@@ -101,6 +103,7 @@ function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAtt
   return [
     ...leading,
     { title: 'queue', value: (job: Job) => job.spec.queue ?? '', shrinks: true, dispensable: 4 },
+    ...keyColumns(jobs),
     { title: 'task', value: (job: Job) => taskWithProgress(job), shrinks: true },
     ...purposeColumns(jobs),
     { title: 'from', value: (job: Job) => originText(job) || '-', shrinks: true, dispensable: 0 },
@@ -109,6 +112,13 @@ function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAtt
     { title: 'submitted', value: submitted(localTime), narrow: submitted(shortLocalTime), dispensable: 5 },
     { title: 'took', value: took, align: 'right' as const, dispensable: 2 },
   ];
+}
+
+/** Returns the column of limit keys, or no column if it would be empty. A key is quoted as in `queue keys`. */
+function keyColumns(jobs: readonly Job[]) {
+  if (jobs.every(({ spec }) => !spec.limitKey)) return [];
+  const value = ({ spec }: Job) => (spec.limitKey ? shellWord(spec.limitKey) : '-');
+  return [{ title: 'key', value, shrinks: true, dispensable: 4 }];
 }
 
 function attentionCause({ cleanUp, overtakenBy, attempts }: Job): string {

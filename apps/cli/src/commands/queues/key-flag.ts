@@ -6,7 +6,7 @@ export interface KeyFlags {
   readonly key?: string;
 }
 
-/** Creates the flag `--key`. An empty key, as from an unset shell variable, must not stand for the whole queue. */
+/** Creates the flag `--key`. An empty key, as from an unset shell variable, must not stand for all keys. */
 export function keyOption(description: string): Option {
   return new Option('--key <key>', description).argParser(
     flagParser('--key', (text) => {

@@ -1,40 +1,28 @@
-import type { KeyLimits, PlacementPolicy, Queue, QueueSettings, RateLimit } from '@synod/client';
-import { option, UsageError, type OptionDefinition, type UsageCommand } from '@synod/config';
+import type { PlacementPolicy, Queue, QueueSettings, RateLimit } from '@synod/client';
+import type { UsageCommand } from '@synod/config';
 import { anyDelay, InvalidValue } from '@synod/job-file';
-import {
-  ENUM_NAMES,
-  KEEP_JOBS_MAX,
-  MAX_RUNNING_MAX,
-  MAX_RUNNING_PER_KEY_MAX,
-  MAX_UNFINISHED_MAX,
-  PRIORITY_MAX,
-  QUEUE_WEIGHT_MAX,
-} from '@synod/wire';
+import { ENUM_NAMES, KEEP_JOBS_MAX, MAX_UNFINISHED_MAX, PRIORITY_MAX, QUEUE_WEIGHT_MAX } from '@synod/wire';
 import { Option } from 'commander';
 import { checked, flagParser, withExamples } from '../../flags/flags.js';
 import { rateFlag } from '../../flags/time-flags.js';
 import { lostAfter } from '../../job-options/job-options.js';
 import type { CliSession } from '../../session/session.js';
 import { keyOption, type KeyFlags } from './key-flag.js';
-import { keyLimitsText, keyName } from './queue-text.js';
+import { checkKeyFlags, setKey } from './key-settings.js';
+import {
+  addLimitFlags,
+  changedLimits,
+  checkedOrNone,
+  requireSetting,
+  unlessNone,
+  type LimitFlags,
+} from './limit-flags.js';
 
-const maxRunning = option.integer({ summary: '', min: 0, max: MAX_RUNNING_MAX, unit: 'attempts; 0: no limit' });
-const maxRunningPerKey = option.integer({
-  summary: '',
-  min: 0,
-  max: MAX_RUNNING_PER_KEY_MAX,
-  unit: 'attempts; 0: no limit',
-});
-
-interface SetFlags {
-  readonly maxRunning?: number | 'none';
-  readonly maxRunningPerKey?: number;
-  readonly rate?: RateLimit | 'none';
+interface SetFlags extends LimitFlags {
   readonly placement?: PlacementPolicy | 'none';
   readonly lostAfter?: number;
   readonly weight?: number | 'none';
   readonly fair?: boolean;
-  readonly ratePerKey?: RateLimit | 'none';
   readonly defaultRate?: RateLimit | 'none';
   readonly maxUnfinished?: number | 'none';
   readonly maxPriority?: number | 'none';
@@ -53,27 +41,11 @@ export function addQueueSet(queue: UsageCommand, session: CliSession): void {
         'new, lower limit.',
     )
     .argument('<queue>', 'name of the queue')
-    .addOption(keyOption('set --max-running and --rate for only this limit key; the queue needs --max-running-per-key'))
-    .option(
-      '--max-running <count>',
-      'maximum concurrent attempts; none removes it, and so does 0 without --key',
-      checkedOrNone('--max-running', maxRunning),
-    )
-    .option(
-      '--max-running-per-key <count>',
-      'maximum concurrent attempts per --limit-key; 0 means no limit',
-      checked('--max-running-per-key', maxRunningPerKey),
-    )
-    .option(
-      '--rate <rate>',
-      'rate limit on job starts, such as 10/1s, 10/1s/20 with a burst of 20, or 10/1s/window; none removes it',
-      rateFlag('--rate'),
-    )
-    .option(
-      '--rate-per-key <rate>',
-      'like --rate, for each --limit-key separately; none removes it',
-      rateFlag('--rate-per-key'),
-    )
+    .addOption(
+      keyOption('set --max-running and --rate for only this limit key; the queue needs --max-running-per-key'),
+    );
+  addLimitFlags(command);
+  command
     .option(
       '--default-rate <rate>',
       'like --rate, and applies only while that is unset; none removes it',
@@ -139,48 +111,16 @@ export function addQueueSet(queue: UsageCommand, session: CliSession): void {
     ['synod queue set web --keep-succeeded 1h --keep-failed 30d', 'drop finished jobs sooner, also the existing ones'],
   ]);
   command.action(async (name: string, { key, ...flags }: SetFlags & KeyFlags) => {
-    if (Object.keys(flags).length === 0) {
-      throw new UsageError({ code: 'missingValue' }, 'say what to set; see synod queue set --help');
-    }
+    requireSetting(command, flags);
     if (key !== undefined) {
-      refuseQueueFlags(command, flags);
-      return setKey(session, name, key, flags);
+      const scope = { kind: 'queue', name } as const;
+      checkKeyFlags(command, scope, flags);
+      return setKey(session, scope, key, flags);
     }
     const { settings, revision: ifRevision } = await current(session, name);
     const revision = await session.client.queues.set(name, changed(settings, flags), { ifRevision });
     await session.show({ queue: name, revision }, () => `queue ${name} is at revision ${revision}\n`);
   });
-}
-
-/** Refuses the flags that only a whole queue has. */
-function refuseQueueFlags({ options }: UsageCommand, { maxRunning: _most, rate: _rate, ...others }: SetFlags): void {
-  const flag = options.find((it) => it.attributeName() in others)?.long;
-  if (flag === undefined) return;
-  const message = `${flag} is a setting of the whole queue: with --key, use only --max-running and --rate`;
-  throw new UsageError({ code: 'invalidCombination', option: flag }, message);
-}
-
-async function setKey(session: CliSession, queue: string, limitKey: string, flags: SetFlags): Promise<void> {
-  const { maxRunning: most, rate } = flags;
-  if (typeof most === 'number' && (most === 0 || most > MAX_RUNNING_PER_KEY_MAX)) {
-    throw new UsageError(
-      { code: 'invalidValue', option: '--max-running' },
-      `with --key, --max-running must be from 1 to ${MAX_RUNNING_PER_KEY_MAX}, or none for the queue's limit per key; ` +
-        'to stop a key, use synod queue pause',
-    );
-  }
-  const before = await session.client.queues.getKey(queue, limitKey);
-  const limits: KeyLimits = {
-    ...before.limits,
-    ...(most === undefined ? {} : { maxRunning: unlessNone(most) }),
-    ...(rate === undefined ? {} : { rate: unlessNone(rate) }),
-  };
-  const revision = await session.client.queues.setKey(queue, limitKey, limits, { ifRevision: before.revision });
-  const text = keyLimitsText(limits);
-  await session.show(
-    { queue, limitKey, limits, revision },
-    (key) => `${keyName(key)} has ${text === undefined ? 'no limits of its own' : `its own limits: ${text}`}\n`,
-  );
 }
 
 /** Returns a queue's current settings and revision. An unknown queue has no settings and revision 0. */
@@ -190,14 +130,12 @@ async function current(session: CliSession, name: string): Promise<Pick<Queue, '
 }
 
 function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
-  const { maxRunning: most, maxRunningPerKey: perKey, rate, placement, lostAfter: lostAfterMs } = flags;
-  const { weight, fair, ratePerKey, maxUnfinished, maxPriority, keepSucceeded, keepFailed } = flags;
+  const { placement, lostAfter: lostAfterMs } = flags;
+  const { weight, fair, maxUnfinished, maxPriority, keepSucceeded, keepFailed } = flags;
   const { keepSucceededJobs, keepFailedJobs, defaultRate } = flags;
   return {
     ...settings,
-    ...(most === undefined ? {} : { maxRunning: unlessNone(most) ?? 0 }),
-    ...(perKey === undefined ? {} : { maxRunningPerKey: perKey }),
-    ...(rate === undefined ? {} : { rate: unlessNone(rate) }),
+    ...changedLimits(flags),
     // When the placement policy changes, clear the old policy's options. The cluster would reject options that don't
     // belong to the new policy.
     ...(placement === undefined ? {} : { placement: unlessNone(placement), placementOptions: undefined }),
@@ -205,7 +143,6 @@ function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
     ...(weight === undefined ? {} : { weight: unlessNone(weight) }),
     ...(fair === undefined ? {} : { fair }),
     ...(defaultRate === undefined ? {} : { defaultRate: unlessNone(defaultRate) }),
-    ...(ratePerKey === undefined ? {} : { ratePerKey: unlessNone(ratePerKey) }),
     ...(maxUnfinished === undefined ? {} : { maxUnfinished: unlessNone(maxUnfinished) ?? 0 }),
     ...(maxPriority === undefined ? {} : { maxPriority: unlessNone(maxPriority) }),
     ...(keepSucceeded === undefined ? {} : { keepSucceededMs: unlessNone(keepSucceeded) }),
@@ -222,13 +159,4 @@ function integerOrNone(flag: string, min: number, max: number): (text: string) =
     if (/^-?\d+$/.test(text) && value >= min && value <= max) return value;
     throw new InvalidValue(`an integer from ${min} to ${max}, or none`);
   });
-}
-
-function checkedOrNone<Value>(flag: string, definition: OptionDefinition<Value>): (text: string) => Value | 'none' {
-  const parse = checked(flag, definition);
-  return (text) => (text === 'none' ? text : parse(text));
-}
-
-function unlessNone<Value>(value: Value | 'none'): Value | undefined {
-  return value === 'none' ? undefined : value;
 }

@@ -1,19 +1,45 @@
-import type { KeyLimits, Queue } from '@synod/client';
+import type { KeyLimits, Limit, LimitSettings, Queue, QueueSettings } from '@synod/client';
 import { formatRate } from '@synod/job-file';
 import { localTime } from '../../output/times.js';
-import { shellWord } from '../../text/shell-word.js';
 
-type State = Pick<Queue, 'paused' | 'pausedUntilMs'> & Partial<Pick<Queue, 'jobsToReindex'>>;
+/** One line of `queue show` or `limit show`. */
+export type Field = readonly [name: string, value: string];
 
-/** Describes the state of a queue, or of one of its limit keys. */
+export type State = Pick<Queue, 'paused' | 'pausedUntilMs'> & Partial<Pick<Queue, 'jobsToReindex'>>;
+
+/** Describes the state of a queue, a named limit or a limit key. */
 export function stateOf({ paused, pausedUntilMs, jobsToReindex }: State): string {
   if (paused) return 'paused';
   if (pausedUntilMs !== undefined) return `paused until ${localTime(pausedUntilMs)}`;
   return jobsToReindex === undefined ? 'active' : 'reindexing';
 }
 
-export function keyName({ queue, limitKey }: { readonly queue: string; readonly limitKey: string }): string {
-  return `key ${shellWord(limitKey)} of queue ${queue}`;
+export function stateWithReason(owner: State & Pick<Queue, 'pauseReason'>): string {
+  const isPaused = owner.paused || owner.pausedUntilMs !== undefined;
+  return isPaused && owner.pauseReason !== '' ? `${stateOf(owner)} (${owner.pauseReason})` : stateOf(owner);
+}
+
+export function runningText({ running, settings }: Queue | Limit): string {
+  const { maxRunning: most = 0 } = settings;
+  return most === 0 ? String(running) : `${running}/${most}`;
+}
+
+/** Describes the rates and the limit for each key. {@link runningText} shows the total concurrency limit. */
+export function limitParts({ maxRunningPerKey = 0, rate, ratePerKey }: QueueSettings | LimitSettings): string[] {
+  return [
+    ...(maxRunningPerKey === 0 ? [] : [`${maxRunningPerKey} a key`]),
+    ...(rate === undefined ? [] : [formatRate(rate)]),
+    ...(ratePerKey === undefined ? [] : [`${formatRate(ratePerKey)} a key`]),
+  ];
+}
+
+export function tokenLines({ tokens, nextTokenMs }: Queue | Limit): Field[] {
+  if (tokens === undefined) return [];
+  return [['tokens', nextTokenMs === undefined ? String(tokens) : `${tokens}, next at ${localTime(nextTokenMs)}`]];
+}
+
+export function fieldsText(fields: readonly Field[]): string {
+  return fields.map(([name, value]) => `${`${name}:`.padEnd(14)} ${value}\n`).join('');
 }
 
 /** Describes a key's own limits. Returns undefined if it has none. */

@@ -9,10 +9,11 @@ import type { CliSession } from '../../session/session.js';
 import { counted } from '../../text/counted.js';
 import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js';
 import { keyOption, type KeyFlags } from './key-flag.js';
-import { addQueueKeys } from './queue-keys.js';
+import { defineKeysCommand } from './key-list.js';
+import { resetKey } from './key-settings.js';
 import { addQueuePause, addQueueResume } from './queue-pause.js';
 import { addQueueSet } from './queue-set.js';
-import { keyName, stateOf } from './queue-text.js';
+import { fieldsText, limitParts, runningText, stateOf, stateWithReason, tokenLines, type Field } from './queue-text.js';
 
 const limit = option.integer({ summary: '', min: 1, max: 1_000_000, unit: 'jobs' });
 
@@ -22,7 +23,7 @@ export function addQueueCommand(root: UsageCommand, session: CliSession): void {
     .summary('inspect, configure, pause and resume queues, and retry their failed jobs');
   addList(queue, session);
   addShow(queue, session);
-  addQueueKeys(queue, session);
+  addKeys(queue, session);
   addQueueSet(queue, session);
   addQueuePause(queue, session);
   addQueueResume(queue, session);
@@ -44,7 +45,7 @@ function addList(queue: UsageCommand, session: CliSession): void {
       { title: 'ready', value: (it: Queue) => String(it.ready), align: 'right' as const },
       { title: 'running', value: (it: Queue) => runningText(it), align: 'right' as const },
       { title: 'dead letters', value: (it: Queue) => String(it.deadLetters), align: 'right' as const, dispensable: 3 },
-      { title: 'limits', value: (it: Queue) => limitsText(it.settings), shrinks: true, dispensable: 1 },
+      { title: 'limits', value: (it: Queue) => limitsText(it.settings, it.limits), shrinks: true, dispensable: 1 },
     ];
     const printQueues = async () =>
       session.showList(await session.client.queues.list(), columns, 'no queue has jobs or limits');
@@ -52,22 +53,16 @@ function addList(queue: UsageCommand, session: CliSession): void {
   });
 }
 
-function runningText({ running, settings }: Queue): string {
-  const { maxRunning: most = 0 } = settings;
-  return most === 0 ? String(running) : `${running}/${most}`;
-}
-
-function limitsText(settings: QueueSettings): string {
-  const { maxRunningPerKey: perKey = 0, rate, placement, lostAfterMs = 0 } = settings;
-  const { weight, fair, ratePerKey, maxUnfinished = 0, maxPriority, keepSucceededMs, keepFailedMs } = settings;
+function limitsText(settings: QueueSettings, namedLimits: readonly string[] = []): string {
+  const { placement, lostAfterMs = 0 } = settings;
+  const { weight, fair, maxUnfinished = 0, maxPriority, keepSucceededMs, keepFailedMs } = settings;
   const { keepSucceededJobs, keepFailedJobs, defaultRate } = settings;
   const parts = [
+    ...namedLimits.map((name) => `in limit ${name}`),
     ...(weight === undefined ? [] : [`weight ${weight}`]),
     ...(fair ? ['keys take turns'] : []),
-    ...(perKey === 0 ? [] : [`${perKey} a key`]),
-    ...(rate === undefined ? [] : [formatRate(rate)]),
+    ...limitParts(settings),
     ...(defaultRate === undefined ? [] : [`${formatRate(defaultRate)} by default`]),
-    ...(ratePerKey === undefined ? [] : [`${formatRate(ratePerKey)} a key`]),
     ...(maxUnfinished === 0 ? [] : [`at most ${maxUnfinished} unfinished`]),
     ...(maxPriority === undefined ? [] : [`priority at most ${maxPriority}`]),
     ...(placement === undefined ? [] : [placement]),
@@ -92,10 +87,9 @@ function addShow(queue: UsageCommand, session: CliSession): void {
 }
 
 function queueText(queue: Queue): string {
-  const why = queue.pauseReason === '' ? '' : ` (${queue.pauseReason})`;
-  const lines: [string, string][] = [
+  const lines: Field[] = [
     ['queue', queue.queue],
-    ['state', queue.paused || queue.pausedUntilMs !== undefined ? stateOf(queue) + why : stateOf(queue)],
+    ['state', stateWithReason(queue)],
     ['running', runningText(queue)],
     [
       'ready',
@@ -106,6 +100,7 @@ function queueText(queue: Queue): string {
     ['dead letters', String(queue.deadLetters)],
     ['limits', limitsText(queue.settings)],
   ];
+  if (queue.limits.length > 0) lines.push(['named limits', `${queue.limits.join(', ')}; see synod limit list`]);
   const { fair, maxRunningPerKey, ratePerKey } = queue.settings;
   if (fair || maxRunningPerKey || ratePerKey) lines.push(['keys', `see synod queue keys ${queue.queue}`]);
   const { keptSucceeded = 0, keptFailed = 0 } = queue;
@@ -113,17 +108,26 @@ function queueText(queue: Queue): string {
   if (queue.jobsToReindex !== undefined) lines.push(['to reindex', `${queue.jobsToReindex}; no job starts until then`]);
   if (queue.unfinished !== undefined) lines.push(['unfinished', `${queue.unfinished}/${queue.settings.maxUnfinished}`]);
   if (queue.share !== undefined) lines.push(['share', shareText(queue)]);
-  if (queue.tokens !== undefined) {
-    const next = queue.nextTokenMs === undefined ? '' : `, next at ${localTime(queue.nextTokenMs)}`;
-    lines.push(['tokens', `${queue.tokens}${next}`]);
-  }
+  lines.push(...tokenLines(queue));
   if (queue.set !== undefined) lines.push(['set', queue.set]);
-  return lines.map(([name, value]) => `${`${name}:`.padEnd(14)} ${value}\n`).join('');
+  return fieldsText(lines);
 }
 
 function shareText({ share = 0, fairShare = 0, settings: { weight = 1 } }: Queue): string {
   const percent = (fraction: number) => `${Number((fraction * 100).toFixed(1))}%`;
   return `${percent(share)} of the cluster; its fair share at weight ${weight} is ${percent(fairShare)}`;
+}
+
+function addKeys(queue: UsageCommand, session: CliSession): void {
+  const command = queue
+    .command('keys')
+    .summary("list a queue's busiest limit keys, and those with their own limits or a pause")
+    .argument('<queue>', 'name of the queue');
+  defineKeysCommand(command, session, 'queue');
+  withExamples(command, [
+    ['synod queue keys import', 'see which customers have a backlog, and why'],
+    ['synod queue keys import --key acme --output json', 'print one key as an object, with its revision'],
+  ]);
 }
 
 function addReset(queue: UsageCommand, session: CliSession): void {
@@ -137,16 +141,9 @@ function addReset(queue: UsageCommand, session: CliSession): void {
     ['synod queue reset import --key acme', "the queue's limits for each key apply to this customer again"],
   ]);
   command.action(async (name: string, { key: limitKey }: KeyFlags) => {
-    if (limitKey === undefined) {
-      await session.client.queues.reset(name);
-      await session.show({ queue: name, revision: 0 }, () => `queue ${name} is reset to the defaults\n`);
-    } else {
-      await session.client.queues.resetKey(name, limitKey);
-      await session.show(
-        { queue: name, limitKey, revision: 0 },
-        (key) => `${keyName(key)} is active, and has no limits of its own\n`,
-      );
-    }
+    if (limitKey !== undefined) return resetKey(session, { kind: 'queue', name }, limitKey);
+    await session.client.queues.reset(name);
+    await session.show({ queue: name, revision: 0 }, () => `queue ${name} is reset to the defaults\n`);
   });
 }
 
