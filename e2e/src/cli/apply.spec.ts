@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Schedule } from '@synod/client';
 import { FOLLOWED } from '../harness/pages.js';
@@ -101,6 +101,77 @@ it('a set is pruned to nothing only on request', async () => {
   expect(await schedulesOf('last')).toHaveLength(1);
   expect(await synod('apply', path, '--set', 'last', '--prune', '--allow-empty')).toMatchObject({ status: 0 });
   expect(await schedulesOf('last')).toEqual([]);
+});
+
+describe('named limits', () => {
+  const stdoutOf = async (...args: string[]) => {
+    const result = await synod(...args);
+    expect(result).toMatchObject({ status: 0 });
+    return result.stdout;
+  };
+
+  it('a limit is applied, compared, exported and pruned, and a change by hand is a conflict', async () => {
+    const { limits } = cluster.client;
+    const write = (customer: object) => folder('limits', { 'a.json': { limits: { customer } } });
+    const path = write({ queues: ['webhooks', 'mail'], maxRunningPerKey: 2, rate: '10/1s', paused: true });
+    await stdoutOf('apply', path, '--set', 'limits');
+    expect(await limits.get('customer')).toMatchObject({
+      settings: { queues: ['mail', 'webhooks'], maxRunningPerKey: 2, rate: { tokens: 10, perMs: 1_000 } },
+      paused: true,
+      set: 'limits',
+    });
+    expect(await stdoutOf('diff', path, '--set', 'limits')).toBe('');
+
+    const exported = join(cluster.directory, 'limits.yaml');
+    await stdoutOf('cluster', 'export', exported);
+    expect(readFileSync(exported, 'utf8')).toMatch(/^limits:\n {2}customer:\n {4}set: limits\n {4}paused: true\n/m);
+    await stdoutOf('diff', exported);
+    await stdoutOf('cluster', 'export', exported);
+
+    await limits.resume('customer');
+    await stdoutOf('limit', 'set', 'customer', '--max-running', '9');
+    write({ queues: ['mail'], maxRunningPerKey: 2, rate: '10/1s' });
+    const { stdout } = await synod('diff', path);
+    expect(stdout).toContain('- queues: [mail, webhooks]\n    + queues: [mail]');
+    expect(stdout).toContain('- maxRunning: 9');
+    expect(await synod('apply', path)).toMatchObject({ status: 1 });
+    await stdoutOf('apply', path, '--force');
+
+    await limits.pauseKey('customer', 'acme');
+    const prune = ['apply', folder('no-limits', {}), '--set', 'limits', '--prune', '--allow-empty'];
+    expect(await synod(...prune)).toMatchObject({ status: 2 });
+    await limits.resetKey('customer', 'acme');
+    await stdoutOf(...prune);
+    await expect(limits.get('customer')).rejects.toMatchObject({ code: 'notFound' });
+  });
+
+  it("a token that lacks one of a limit's queues neither exports nor applies it, and never learns that queue", async () => {
+    await cluster.client.limits.set('wide', { queues: ['own', 'foreign'] });
+    const { token } = await cluster.client.access.createToken({ role: 'operator', queues: ['own'] });
+    const options = { env: { SYNOD_TOKEN: token } };
+    const exported = await cluster.cli(['cluster', 'export'], options);
+    expect(exported).toMatchObject({ status: 0, stderr: expect.stringContaining('limit wide is not in it') as string });
+    const path = folder('narrow', { 'a.json': { limits: { wide: { queues: ['own'] } } } });
+    const applied = await cluster.cli(['apply', path, '--force'], options);
+    expect(applied).toMatchObject({ status: 1, stderr: expect.stringContaining('limit wide') as string });
+    expect(exported.stdout + exported.stderr + applied.stdout + applied.stderr).not.toContain('foreign');
+    await cluster.client.limits.delete('wide');
+  });
+
+  it.each(['apply', 'submit'])('%s moves a queue that is in four limits to another one', async (command) => {
+    const queue = `moved-by-${command}`;
+    const run = (members: string) => {
+      const entries = [...'abcde'].map((it) => [`${command}-${it}`, { queues: [members.includes(it) ? queue : it] }]);
+      const path = folder(queue, { 'a.json': { limits: Object.fromEntries(entries) as object } });
+      return synod(command, join(path, 'a.json'));
+    };
+    expect(await run('bcde')).toMatchObject({ status: 0 });
+    expect(await run('abcde')).toMatchObject({ status: 2, stderr: expect.stringContaining('a.json:1') as string });
+    expect(await run('abcd')).toMatchObject({ status: 0 });
+    const limits = await cluster.client.limits.list();
+    const names = limits.filter(({ settings }) => settings.queues.includes(queue)).map(({ name }) => name);
+    expect(names).toEqual([...'abcd'].map((it) => `${command}-${it}`));
+  });
 });
 
 describe('the leader is killed in the middle of an apply', () => {

@@ -113,6 +113,7 @@ beforeAll(async () => {
   jobFile = writeJobFile('job.json', COMMAND);
   const definitions = writeJobFile(`${key('file')}.json`, {
     queues: { commands: { maxRunningPerKey: 10 } },
+    limits: { customer: { queues: ['commands'] }, resting: { queues: ['paused'] } },
     schedules: {
       flow: { ...WORKFLOW, cron: '@yearly', overlap: 'allowAll' },
       command: { job: COMMAND, cron: '@yearly' },
@@ -122,6 +123,7 @@ beforeAll(async () => {
   await finished((await client.schedules.trigger('command')).jobId ?? '');
   await cluster.cli(['schedule', 'pause', 'command', '--reason', text('pauseReason')]);
   await cluster.cli(['queue', 'pause', 'paused', '--reason', text('pauseReason')]);
+  await cluster.cli(['limit', 'pause', 'resting', '--reason', text('pauseReason')]);
   await client.cancel(await newDelayedCommand(), { reason: text('cancelReason') });
   await newDelayedCommand();
   failedCommand = await newFailedCommand();
@@ -163,11 +165,11 @@ const COMMANDS_THAT_SHOW_JOBS: Readonly<Record<string, readonly Use[]>> = {
   submit: [{ args: () => ['--wait', jobFile], shows: ['stderr'], status: 1 }],
   plan: [{ args: () => [jobFile] }],
   jobs: [
-    { shows: ['stdout', 'name', 'param'] },
+    { shows: ['stdout', 'name', 'param', 'limitKey'] },
     { args: () => ['--parent', `${failedWorkflow}.each`], shows: ['item'] },
   ],
   'job show': [
-    { args: () => [failedCommand], shows: ['label', 'stderr', 'progress'] },
+    { args: () => [failedCommand], shows: ['label', 'stderr', 'progress', 'limitKey'] },
     { args: () => [failedWorkflow], shows: ['error', 'param', 'file'] },
     { args: () => [`${failedWorkflow}.each`], shows: ['error', 'item'] },
     { args: () => [succeededHandler], shows: ['result'] },
@@ -229,6 +231,9 @@ const COMMANDS_THAT_SHOW_JOBS: Readonly<Record<string, readonly Use[]>> = {
   'queue list': [{}],
   'queue show': [{ args: () => ['paused'], shows: ['pauseReason'] }],
   'queue keys': [{ args: () => ['commands', '--key', key('limitKey')], shows: ['limitKey'] }],
+  'limit list': [{}],
+  'limit show': [{ args: () => ['resting'], shows: ['pauseReason'] }],
+  'limit keys': [{ args: () => ['customer', '--key', key('limitKey')], shows: ['limitKey'] }],
   'queue dead-letters': [{ args: () => ['default'], shows: ['error'] }],
   'queue redrive': [{ args: () => ['commands', '--limit', '1'] }],
   'cluster status': [{}],
@@ -266,6 +271,11 @@ const OTHER_COMMANDS = [
   'dev',
   'import cronjobs',
   'import crontab',
+  'limit delete',
+  'limit pause',
+  'limit reset',
+  'limit resume',
+  'limit set',
   'login',
   'logout',
   'notify delete',

@@ -205,6 +205,8 @@ export {
   setLimitFromWire,
   setLimitKeyFromWire,
 } from './jobs/named-limits.js';
+export { inOrderOfRoom } from './jobs/limit-order.js';
+export type { OrderedLimit } from './jobs/limit-order.js';
 export {
   accessModeFromWire,
   accessModes,

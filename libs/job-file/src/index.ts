@@ -46,6 +46,7 @@ export {
   fieldsOf,
   formatRate,
   jobFields,
+  limitFields,
   queueFields,
   scheduleFields,
   stepFields,

@@ -59,7 +59,7 @@ export async function readDefinitions(
     session.note(`left out ${what} of ${nameOfFile(paths[index] ?? '')}: only synod submit starts jobs`);
   }
   if (definitions.length === 0 && !allowEmpty) {
-    const message = `there is no schedule, queue, notification or set of working days in ${given.join(', ')}`;
+    const message = `there is no schedule, queue, limit, notification or set of working days in ${given.join(', ')}`;
     throw new CliError('fileMalformed', `${message}; nothing was changed`, EXIT.usage);
   }
   return {
@@ -80,12 +80,18 @@ export function placeOfField(definitions: readonly FileDefinition[], field: stri
   return String(placeInSchedule({ place, spec: definition.schedule }, `spec.${rest}`));
 }
 
-function definitionsIn({ workdays, queues, notifications, schedules }: JobFile, path: string): FileDefinition[] {
+function definitionsIn(
+  { workdays, queues, limits, notifications, schedules }: JobFile,
+  path: string,
+): FileDefinition[] {
   const file = sourceText(path);
   return [
     ...workdays.map(({ place, name, spec, set }) => entry('workdays', place, { name, set, workdays: spec })),
     ...queues.map(({ place, queue: name, settings, set, paused }) =>
       entry('queue', place, { name, set, paused, queue: settings }),
+    ),
+    ...limits.map(({ place, name, settings, set, paused }) =>
+      entry('limit', place, { name, set, paused, limit: settings }),
     ),
     ...notifications.map(({ place, name, spec, set }) =>
       entry('notification', place, { name, set, notification: spec }),

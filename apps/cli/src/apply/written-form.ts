@@ -1,6 +1,15 @@
 import type { JobSpec, ScheduleSpec, ShownDefinition, StepSpec } from '@synod/client';
 import { formatDuration } from '@synod/config';
-import { fieldsOf, isFields, jobFields, queueFields, scheduleFields, stepFields, type Fields } from '@synod/job-file';
+import {
+  fieldsOf,
+  isFields,
+  jobFields,
+  limitFields,
+  queueFields,
+  scheduleFields,
+  stepFields,
+  type Fields,
+} from '@synod/job-file';
 import {
   BACKOFF_INITIAL_DEFAULT_MS,
   BACKOFF_JITTER_DEFAULT_PERCENT,
@@ -36,10 +45,11 @@ const ALL_ALERTS = [...JOB_ALERTS, 'workerLost', 'cluster'];
 const SHORT_HASH_LENGTH = 8;
 
 /** Returns a definition in the keys of a job file, without defaults. A workflow's steps are keyed by their names. */
-export function writtenForm({ set, schedule, queue, workdays, notification }: ShownDefinition): Fields {
+export function writtenForm({ set, schedule, queue, limit, workdays, notification }: ShownDefinition): Fields {
   const ofSet = set === undefined ? {} : { set };
   if (schedule !== undefined) return { ...ofSet, ...scheduleForm(schedule) };
   if (queue !== undefined) return { ...ofSet, ...queueFields(queue) };
+  if (limit !== undefined) return { ...ofSet, ...limitFields(limit) };
   if (workdays !== undefined)
     return { ...ofSet, ...without({ weekdays: WEEKDAYS }, fieldsOf('WorkdaysSpec', workdays)) };
   const fields = fieldsOf('NotificationSpec', notification ?? {});

@@ -3,7 +3,7 @@ import { Packer } from '../files/packer.js';
 import type { CliIo } from '../io/io.js';
 import { nameOfFile, readText, readTextFile } from '../io/text-file.js';
 
-export { inOrderOfWaits, noticeIfValid } from '@synod/job-file/check';
+export { inOrderOfWaits, limitsInOrder, noticeIfValid } from '@synod/job-file/check';
 
 /** Checks job files on this host's disk, and packs the files that they name. The path `-` means standard input. */
 export function checkLocalFiles(

@@ -17,6 +17,7 @@ describe('searching a folder for job files', () => {
   it.each([
     'source:\n  http:\n    timeout: 30',
     '{"limits": {"jobs": 4, "queues": ["a"]}}',
+    'limits: {api: {rate: 10/1s}}',
     '{"scheduleId": "a", "rows": 3}',
     '# jobs: see the wiki\nretries: 3',
     'note: "exec: never"',
@@ -34,6 +35,7 @@ describe('searching a folder for job files', () => {
     '$schema: a\n---\nworkdays: {de: {}}',
     '<<: {queues: {a: {}}}',
     '[{"scheduleId": "a", "spec": {"job": {"exec": {"command": "ls"}}}}]',
+    'limits: {customer: {queues: [a], maxRuning: 1}}',
     '- {exec: ls}',
     '{image: a, onFailure: {exec: ls}}',
     'schedules: {a: {corn: "@daily"}}',

@@ -1,6 +1,14 @@
 import { resolve, sep } from 'node:path';
 import { readYaml, withoutJsonComments } from '@synod/config';
-import { bundlesOf, handlersOf, isFields, localSourceOf, parseJobFile, payloadFileOf } from '@synod/job-file';
+import {
+  bundlesOf,
+  handlersOf,
+  isFields,
+  localSourceOf,
+  parseJobFile,
+  payloadFileOf,
+  type Fields,
+} from '@synod/job-file';
 import { readableJobsOf, textOf } from './readable-jobs.js';
 
 /** A document with one of these keys at its top level is a job file, valid or not. */
@@ -25,17 +33,24 @@ export function withoutSentData(paths: readonly string[]): string[] {
 function isMeantAsJobFile(path: string): boolean {
   const text = textOf(path);
   if (!MENTIONS_KEY.test(text)) return false;
-  let keys: string[];
+  let mappings: Fields[];
   try {
     // A document may be a list of jobs. The file's name isn't passed on, because data needn't be strict JSON.
-    const mappings = readYaml(withoutJsonComments(text), 'data', ['binary']).flatMap(({ value }) => value);
-    keys = mappings.filter(isFields).flatMap((fields) => Object.keys(fields));
+    const values = readYaml(withoutJsonComments(text), 'data', ['binary']).flatMap(({ value }) => value);
+    mappings = values.filter(isFields);
   } catch {
     return KEY_IN_BROKEN_TEXT.test(text);
   }
+  if (mappings.some(hasNamedLimit)) return true;
+  const keys = mappings.flatMap((fields) => Object.keys(fields));
   const isShownSchedule = keys.includes('scheduleId') && keys.includes('spec');
   // A job may have only an `image`. Settings often have that key too, so it counts only in a valid job file.
   return keys.some((key) => TOP_LEVEL_KEY.test(key)) || isShownSchedule || parses(text, path);
+}
+
+/** Settings often have the key `limits` too, so it counts only if one of its entries names queues. */
+function hasNamedLimit({ limits }: Fields): boolean {
+  return isFields(limits) && Object.values(limits).some((limit) => isFields(limit) && 'queues' in limit);
 }
 
 function parses(text: string, path: string): boolean {

@@ -1,5 +1,5 @@
 import { DEFINITION_KINDS, definitionKey } from '@synod/jobs';
-import type { ApplyTerms, DefinitionId, DeleteDefinition } from '@synod/jobs';
+import type { ApplyTerms, DefinitionId, DefinitionKind, DeleteDefinition } from '@synod/jobs';
 import type {
   WireApplyDefinitionRequest,
   WireDefinition,
@@ -8,6 +8,7 @@ import type {
 } from '@synod/wire';
 import { deleteScheduleFromWire } from '../schedules/schedules.js';
 import { notificationNameFromWire } from './notifications.js';
+import { limitNameFromWire } from '../jobs/named-limits.js';
 import { resetQueueFromWire } from '../jobs/queues.js';
 import { SCHEDULE_ID_RULE } from '../validation/rules.js';
 import { shown, Violations } from '../validation/violations.js';
@@ -17,6 +18,8 @@ import { workdaysNameFromWire } from '../schedules/workdays.js';
 // validated by the functions of their own services.
 
 const SET_RULE = { ...SCHEDULE_ID_RULE, required: false };
+/** The kinds that {@link ApplyTerms} pause at creation. A schedule's own command pauses it. */
+const PAUSED_BY_TERMS: readonly DefinitionKind[] = ['queue', 'limit'];
 
 /** A definition of a request, of which only the kind and the set are validated. */
 export interface GivenDefinition extends DefinitionId {
@@ -55,7 +58,11 @@ export function applyDefinitionFromWire(request: WireApplyDefinitionRequest): {
   violations.throwIfAny();
   const definition = readDefinition(request.definition as WireDefinition, 'definition', violations);
   const { set, paused } = definition.wire;
-  const terms = { ...readGuards(request, violations), set, pausesQueue: paused && definition.kind === 'queue' };
+  const terms = {
+    ...readGuards(request, violations),
+    set,
+    pausesQueue: paused && PAUSED_BY_TERMS.includes(definition.kind),
+  };
   violations.throwIfAny();
   return { definition, terms };
 }
@@ -75,6 +82,7 @@ export function pruneDefinitionFromWire(request: WirePruneDefinitionRequest): De
 /** Returns the command that deletes a definition. */
 export function deletionOf({ kind, name }: DefinitionId): DeleteDefinition {
   if (kind === 'workdays') return { type: 'deleteWorkdays', name: workdaysNameFromWire({ name }) };
+  if (kind === 'limit') return { type: 'deleteLimit', name: limitNameFromWire({ name }), force: false };
   if (kind === 'notification') return { type: 'deleteNotification', name: notificationNameFromWire({ name }) };
   return kind === 'queue' ? resetQueueFromWire({ queue: name }) : deleteScheduleFromWire({ scheduleId: name });
 }

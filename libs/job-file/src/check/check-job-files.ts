@@ -14,8 +14,10 @@ import { Notices } from '../read/notices.js';
 import { withValues, type ParameterFlags } from '../read/parameters.js';
 import { Recovery } from '../read/recovery.js';
 import { placeInSchedule, placesOf } from '../read/request-places.js';
+import { limitProblems } from './limit-problems.js';
 import { roomWarnings } from './room-warnings.js';
 import {
+  limitViolations,
   notificationViolations,
   queueViolations,
   scheduleViolations,
@@ -92,7 +94,7 @@ export async function checkJobFiles(
   const submissions = submission === undefined ? files.map((file) => [file]) : [files];
   const ofJobs = submissions.flatMap((together) => submissionProblems(together, submission));
   const parsedFiles = files.map(({ file }) => file);
-  if (problems.length === 0) problems.push(...waitProblems(parsedFiles));
+  if (problems.length === 0) problems.push(...waitProblems(parsedFiles), ...limitProblems(parsedFiles));
   const isValid = problems.length + ofJobs.length === 0;
   // The rules for findings rely on valid definitions. One invalid file must not hide the errors in the others.
   if (isValid) noticeFiles(parsedFiles, Date.now());
@@ -118,9 +120,10 @@ export function noticeIfValid(file: JobFile): void {
   if (problems.length === 0) noticeFiles([file], Date.now());
 }
 
-function definitionProblems({ queues, notifications, workdays, schedules }: JobFile): Problem[] {
+function definitionProblems({ queues, limits, notifications, workdays, schedules }: JobFile): Problem[] {
   return [
     ...queues.flatMap((queue) => problemsOf(queueViolations(queue), fieldsAt(queue.place))),
+    ...limits.flatMap((limit) => problemsOf(limitViolations(limit), fieldsAt(limit.place))),
     ...notifications.flatMap((notification) =>
       problemsOf(notificationViolations(notification), fieldsAt(notification.place)),
     ),
@@ -174,9 +177,11 @@ function duplicatesIn(files: readonly NamedFile[]): Problem[] {
   return duplicates;
 }
 
-function definitionsOf({ queues, notifications, workdays, schedules }: JobFile): { what: string; place: FilePlace }[] {
+function definitionsOf(file: JobFile): { what: string; place: FilePlace }[] {
+  const { queues, limits, notifications, workdays, schedules } = file;
   return [
     ...queues.map(({ queue, place }) => ({ what: `queue ${queue}`, place })),
+    ...limits.map(({ name, place }) => ({ what: `limit ${name}`, place })),
     ...notifications.map(({ name, place }) => ({ what: `notification ${name}`, place })),
     ...workdays.map(({ name, place }) => ({ what: `workdays ${name}`, place })),
     ...schedules.map(({ scheduleId, place }) => ({ what: `schedule ${scheduleId}`, place })),

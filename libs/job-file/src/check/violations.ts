@@ -4,6 +4,7 @@ import {
   detachSurplus,
   detachUnsendable,
   scheduleSpecToWire,
+  setLimitRequest,
   setNotificationRequest,
   setQueueRequest,
   setWorkdaysRequest,
@@ -18,6 +19,7 @@ import {
   notificationSpecFromWire,
   pauseScheduleFromWire,
   scheduleTimingFromWire,
+  setLimitFromWire,
   setQueueFromWire,
   setScheduleFromWire,
   setWorkdaysFromWire,
@@ -27,6 +29,7 @@ import {
 import { CronError, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
 import { JOBS_TOO_LARGE, services } from '@synod/wire';
 import type { JobFile } from '../read/job-file.js';
+import type { LimitOfFile } from '../read/limits.js';
 import type { NotificationOfFile } from '../read/notifications.js';
 import type { QueueOfFile } from '../read/queues.js';
 import type { ScheduleOfFile } from '../read/schedules.js';
@@ -40,6 +43,12 @@ export type SubmissionKey = Pick<JobFile, 'idempotencyKey' | 'idempotencyKeyLife
 export function queueViolations({ queue, settings }: QueueOfFile): readonly FieldViolation[] {
   return violationsOf(() => {
     setQueueFromWire(received(services.QueueService.service.SetQueue, setQueueRequest(queue, settings)));
+  });
+}
+
+export function limitViolations({ name, settings }: LimitOfFile): readonly FieldViolation[] {
+  return violationsOf(() => {
+    setLimitFromWire(received(services.LimitService.service.SetLimit, setLimitRequest(name, settings)));
   });
 }
 

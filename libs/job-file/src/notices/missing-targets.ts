@@ -25,9 +25,10 @@ export function missingTargets(files: readonly JobFile[]): MissingTarget[] {
     schedule: files.flatMap((file) => file.schedules).map(({ scheduleId }) => scheduleId),
     queue: files.flatMap((file) => file.queues).map(({ queue }) => queue),
   };
+  const inLimits = files.flatMap((file) => file.limits).flatMap(({ settings }) => settings.queues);
   const known = {
     schedule: new Set(defined.schedule),
-    queue: new Set([DEFAULT_QUEUE, ...defined.queue, ...files.flatMap(jobsIn).flatMap(queuesUsedBy)]),
+    queue: new Set([DEFAULT_QUEUE, ...defined.queue, ...inLimits, ...files.flatMap(jobsIn).flatMap(queuesUsedBy)]),
   };
   return notifications.flatMap(({ spec, place }) =>
     (['schedule', 'queue'] as const).flatMap((kind) => {

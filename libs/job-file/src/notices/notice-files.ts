@@ -1,4 +1,4 @@
-import type { JobSpec, Parameter, QueueSettings } from '@synod/client';
+import type { JobSpec, LimitSettings, Parameter, QueueSettings } from '@synod/client';
 import { parameterVariable } from '@synod/contracts';
 import { DEFAULT_QUEUE } from '@synod/wire';
 import type { FilePlace } from '../read/file-place.js';
@@ -18,7 +18,8 @@ import { unexpanded } from './unexpanded-text.js';
 import { ITEM_VARIABLES } from './unset-variables.js';
 import { WaitFindings } from './wait-findings.js';
 
-type Queues = ReadonlyMap<string, QueueSettings>;
+/** The queues that the files define, and in which a limit key has no effect. */
+type Queues = ReadonlySet<string>;
 
 interface Origin extends JobOrigin {
   readonly params: readonly Parameter[];
@@ -26,12 +27,12 @@ interface Origin extends JobOrigin {
 
 /** Records a notice or an error for everything in valid job files that can't do what its author means. */
 export function noticeFiles(files: readonly JobFile[], nowMs: number): void {
-  const queues = new Map(files.flatMap((file) => file.queues).map(({ queue, settings }) => [queue, settings]));
+  const queues = queuesIgnoringKeys(files);
   const workdays = new Map(files.flatMap((file) => file.workdays).map(({ name, spec }) => [name, spec]));
   const schedules = new Map(files.flatMap((file) => file.schedules).map(({ scheduleId, spec }) => [scheduleId, spec]));
   const waitFindings = new WaitFindings({ schedules, workdays }, nowMs);
   for (const file of files) {
-    for (const { place, settings } of file.queues) record(place, queueFindings(settings));
+    for (const { place, settings } of [...file.queues, ...file.limits]) record(place, limitFindings(settings));
     for (const { place, spec } of file.notifications) {
       record(place, notificationFindings(spec, schedules.get(spec.schedule ?? '')));
     }
@@ -57,6 +58,16 @@ export function endedSchedules(files: readonly JobFile[], nowMs: number): string
       const until = place.inner(['until']);
       return text === undefined || until.ignoresNotices() ? [] : [`${String(until)} ${text}`];
     });
+}
+
+function queuesIgnoringKeys(files: readonly JobFile[]): Queues {
+  const inLimits = new Set(files.flatMap((file) => file.limits).flatMap(({ settings }) => settings.queues));
+  const defined = new Map(files.flatMap((file) => file.queues).map(({ queue, settings }) => [queue, settings]));
+  const ignoring = [...defined].filter(
+    ([queue, { maxRunningPerKey, ratePerKey, fair }]) =>
+      !(maxRunningPerKey || ratePerKey || fair || inLimits.has(queue)),
+  );
+  return new Set(ignoring.map(([queue]) => queue));
 }
 
 function noticeScheduledJob({ place, spec }: ScheduleOfFile, queues: Queues): void {
@@ -118,21 +129,13 @@ function originOfStep({ workflow, params = [] }: JobSpec, origin: Origin): Origi
 }
 
 function limitKeyFindings({ limitKey, limitKeyFrom }: JobSpec, queue: string, queues: Queues): Finding[] {
-  const settings = queues.get(queue);
+  if (!(limitKey || limitKeyFrom) || !queues.has(queue)) return [];
   const field = limitKeyFrom ? 'limitKeyFrom' : 'limitKey';
-  if (
-    !(limitKey || limitKeyFrom) ||
-    settings === undefined ||
-    settings.maxRunningPerKey ||
-    settings.ratePerKey ||
-    settings.fair
-  )
-    return [];
-  const text = `has a ${field}, which limits nothing: give the queue ${queue} maxRunningPerKey, ratePerKey or fair`;
-  return [{ key: [field], text }];
+  const advice = `give the queue ${queue} maxRunningPerKey, ratePerKey or fair, or put it in a named limit`;
+  return [{ key: [field], text: `has a ${field}, which limits nothing: ${advice}` }];
 }
 
-function queueFindings({ maxRunning = 0, maxRunningPerKey = 0 }: QueueSettings): Finding[] {
+function limitFindings({ maxRunning = 0, maxRunningPerKey = 0 }: QueueSettings | LimitSettings): Finding[] {
   if (maxRunning === 0 || maxRunningPerKey <= maxRunning) return [];
   const text = `has maxRunningPerKey ${maxRunningPerKey}, which no key reaches with maxRunning ${maxRunning}: lower it, or raise maxRunning`;
   return [{ key: ['maxRunningPerKey'], text }];

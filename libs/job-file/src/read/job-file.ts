@@ -31,6 +31,7 @@ import {
   WORKFLOW_KEYS,
   type JobRole,
 } from './job-keys.js';
+import { parseLimits, type LimitOfFile } from './limits.js';
 import { Nesting } from './nesting.js';
 import { withOwnOutputs } from './outputs.js';
 import { Notices } from './notices.js';
@@ -63,6 +64,7 @@ export const WHOLE_KEYS = [...SECTION_KEYS, 'jobs'] as const;
 /** The parsed contents of a job file. */
 export interface JobFile {
   readonly queues: readonly QueueOfFile[];
+  readonly limits: readonly LimitOfFile[];
   readonly schedules: readonly ScheduleOfFile[];
   readonly notifications: readonly NotificationOfFile[];
   readonly workdays: readonly WorkdaysOfFile[];
@@ -80,7 +82,7 @@ export interface JobFile {
 
 /**
  * Parses a YAML or JSON job file. Each document is a job, a list of jobs, or a mapping with any of `queues`,
- * `schedules`, `notifications`, `workdays`, `jobs` and an `idempotencyKey` for the whole file. The output of
+ * `limits`, `schedules`, `notifications`, `workdays`, `jobs` and an `idempotencyKey` for the whole file. The output of
  * `schedule show` is accepted too. Files that are submitted together share `notices`. `recovery` decides whether
  * parsing goes on after a malformed entry. `name` is the file's path, to which the paths in it are relative. Without
  * `readIncluded`, a step can't name another file. @throws JobFileError
@@ -94,6 +96,7 @@ export function parseJobFile(
 ): JobFile {
   const nesting = new Nesting(new IncludedFiles(notices, readIncluded));
   const queues: QueueOfFile[] = [];
+  const limits: LimitOfFile[] = [];
   const schedules: ScheduleOfFile[] = [];
   const notifications: NotificationOfFile[] = [];
   const workdays: WorkdaysOfFile[] = [];
@@ -107,7 +110,7 @@ export function parseJobFile(
     const value = contentOf(document.value);
     if (value === null) continue;
     const place = new FilePlace(name, document, notices);
-    const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
+    const isWhole = isFields(value) && hasSections(value);
     const listed = isWhole ? listedJobs(value['jobs'] ?? [], place.at('jobs', '')) : bareJobs(value, place);
     const areSteps = isWorkflow(listed);
     if (isWhole) checkTopLevel(value, place, listed);
@@ -119,6 +122,8 @@ export function parseJobFile(
     }
     if (isWhole && value['queues'] !== undefined)
       queues.push(...recovery.section(value['queues'], place.at('queues'), parseQueues));
+    if (isWhole && value['limits'] !== undefined)
+      limits.push(...recovery.section(value['limits'], place.at('limits'), parseLimits));
     if (isWhole && value['notifications'] !== undefined)
       notifications.push(...recovery.section(value['notifications'], place.at('notifications'), parseNotifications));
     if (isWhole && value['workdays'] !== undefined)
@@ -156,13 +161,11 @@ export function parseJobFile(
       else malformedJobs += 1;
     }
   }
-  if (
-    jobs.length + queues.length + schedules.length + notifications.length + workdays.length === 0 &&
-    !recovery.hasSkipped
-  )
-    throw malformed(name, 'holds no job, no schedule and no queue');
+  const isEmpty = [jobs, queues, limits, schedules, notifications, workdays].every(({ length }) => length === 0);
+  if (isEmpty && !recovery.hasSkipped) throw malformed(name, 'holds no job, no schedule and no queue');
   return {
     queues,
+    limits,
     schedules,
     notifications,
     workdays,
@@ -173,6 +176,12 @@ export function parseJobFile(
     idempotencyKeyLifetimeMs: undefined,
     ...key,
   };
+}
+
+/** Beside a task, `limits` is a mistaken attempt at the limits of a command, which is reported as a job's unknown key. */
+function hasSections(document: Fields): boolean {
+  const isJob = TASK_KEYS.some((key) => key in document);
+  return WHOLE_KEYS.some((key) => key in document && !(isJob && key === 'limits'));
 }
 
 /** Checks the keys of a document that has sections. Some are allowed only beside jobs, or only beside steps. */

@@ -7,7 +7,7 @@ import { PAYLOAD_KEYS } from './handlers.js';
 export type JobRole = 'submitted' | 'step' | 'scheduled' | 'onFailure';
 
 /** The top-level keys that define things by name. */
-export const SECTION_KEYS = ['queues', 'schedules', 'notifications', 'workdays'] as const;
+export const SECTION_KEYS = ['queues', 'limits', 'schedules', 'notifications', 'workdays'] as const;
 export const IDEMPOTENCY_KEYS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
 
 export const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always', 'allowFailure'];

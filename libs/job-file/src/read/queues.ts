@@ -11,17 +11,20 @@ import {
   placementOptions,
   refuseUnknown,
   withoutExtensions,
+  type Fields,
 } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
-const QUEUE_KEYS: readonly string[] = ['paused', 'set', ...keysOf('QueueSettings')];
-
-export interface QueueOfFile extends InSet {
+/** What a queue and a named limit have besides their settings. */
+export interface Pausable extends InSet {
   readonly place: FilePlace;
+  /** Whether to pause or resume the queue or limit. Undefined leaves it unchanged. */
+  readonly paused: boolean | undefined;
+}
+
+export interface QueueOfFile extends Pausable {
   readonly queue: string;
   readonly settings: QueueSettings;
-  /** Whether to pause or resume the queue. Undefined leaves it unchanged. */
-  readonly paused: boolean | undefined;
 }
 
 /**
@@ -33,18 +36,21 @@ export function parseQueues(queues: unknown, place: FilePlace): QueueOfFile[] {
   return Object.entries(queues).map(([queue, fields]) => {
     const at = place.at(queue);
     if (!isFields(fields)) throw malformed(at, 'needs a mapping');
-    refuseUnknown(withoutExtensions(fields), QUEUE_KEYS, at);
-    const paused = fields['paused'] === undefined ? undefined : flag(fields['paused'], at.at('paused'));
     return {
-      place: at,
-      ...parseSet(fields, at),
+      ...parsePausable('QueueSettings', fields, at),
       queue,
       settings: messageOf('QueueSettings', fields, at, { rate, ratePerKey: rate, defaultRate: rate, placementOptions }),
-      paused,
     };
   });
 }
 
-function rate(value: unknown, place: FilePlace): RateLimit {
+/** Reads the keys `paused` and `set`, and refuses any other key that is no field of the message `settings`. */
+export function parsePausable(settings: string, fields: Fields, place: FilePlace): Pausable {
+  refuseUnknown(withoutExtensions(fields), ['paused', 'set', ...keysOf(settings)], place);
+  const paused = fields['paused'] === undefined ? undefined : flag(fields['paused'], place.at('paused'));
+  return { place, ...parseSet(fields, place), paused };
+}
+
+export function rate(value: unknown, place: FilePlace): RateLimit {
   return parsed(value, place, parseRate);
 }

@@ -37,7 +37,7 @@ const ENTRY: Schema = {
 export const JOB_FILE_SCHEMA: Schema = {
   $schema: 'http://json-schema.org/draft-07/schema#',
   title: 'Synod job file',
-  description: 'Jobs, workflows, schedules, queues, notifications and working days for Synod.',
+  description: 'Jobs, workflows, schedules, queues, named limits, notifications and working days for Synod.',
   type: ['object', 'array', 'null'],
   // The sections are outside the condition, so that an editor suggests them in an empty file.
   properties: SECTION_PROPERTIES,

@@ -13,15 +13,24 @@ const PAUSED = described(
 
 const SET = described('The set that `synod apply` puts it in, in place of `--set`.', TEXT);
 
-const QUEUE = messageSchema('QueueSettings', {
+const RATES: Properties = {
   rate: described('How many attempts may start in a period, such as `100/1m`.', { type: 'string' }),
   ratePerKey: described('How many attempts of each limit key may start in a period, such as `10/1s`.', {
     type: 'string',
   }),
+};
+
+const QUEUE = messageSchema('QueueSettings', {
+  ...RATES,
   defaultRate: described('The rate that applies while `rate` is unset.', { type: 'string' }),
   paused: PAUSED,
   set: SET,
 });
+
+const LIMIT: Schema = {
+  ...messageSchema('LimitSettings', { ...RATES, paused: PAUSED, set: SET }),
+  required: ['queues'],
+};
 
 const NOTIFICATION: Schema = {
   ...messageSchema('NotificationSpec', { to: oneOrListOf(TEXT), on: oneOrListOf({ type: 'string' }), set: SET }),
@@ -64,6 +73,7 @@ export const SECTIONS: Properties = {
     definitions(SCHEDULE),
   ),
   queues: described('The settings of queues, by name.', definitions(QUEUE)),
+  limits: described('Named limits, which count the jobs of several queues together.', definitions(LIMIT)),
   notifications: described('Who is alerted when something goes wrong, by name.', definitions(NOTIFICATION)),
   workdays: described('Sets of working days, by name, for the key `workdays` of schedules.', definitions(WORKDAYS)),
 };

@@ -1,5 +1,7 @@
 import type {
   JobSpec,
+  Limit,
+  LimitSettings,
   Parameter,
   Queue,
   QueueSettings,
@@ -24,25 +26,30 @@ interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused' | 'set
 }
 
 /**
- * Serializes queues, schedules and sets of working days as a job file that `parseJobFile` reads back unchanged. Queues
- * without settings are omitted. Returns undefined if the format is JSON and a job contains binary data.
+ * Serializes queues, schedules, sets of working days and named limits as a job file that `parseJobFile` reads back
+ * unchanged. Queues without settings are omitted. Returns undefined if the format is JSON and a job contains binary data.
  */
 export function exportedFile(
   queues: readonly (Pick<Queue, 'queue' | 'settings' | 'paused'> & InSet)[],
   schedules: readonly ExportedSchedule[],
   format: 'yaml' | 'json' = 'yaml',
   workdays: readonly WorkdaySet[] = [],
+  limits: readonly (Pick<Limit, 'name' | 'settings' | 'paused'> & InSet)[] = [],
 ): string | undefined {
   const ofQueues = queues
     .map(
       (queue) => [queue.queue, { ...setField(queue), ...pauseField(queue), ...queueFields(queue.settings) }] as const,
     )
     .filter(([, fields]) => Object.keys(fields).length > 0);
+  const ofLimits = limits.map(
+    (limit) => [limit.name, { ...setField(limit), ...pauseField(limit), ...limitFields(limit.settings) }] as const,
+  );
   const ofWorkdays = workdays.map(
     ({ name, spec, set }) => [name, { ...setField({ set }), ...fieldsOf('WorkdaysSpec', spec) }] as const,
   );
   const document = {
     queues: Object.fromEntries(ofQueues),
+    ...(ofLimits.length === 0 ? {} : { limits: Object.fromEntries(ofLimits) }),
     ...(ofWorkdays.length === 0 ? {} : { workdays: Object.fromEntries(ofWorkdays) }),
     schedules: Object.fromEntries(
       schedules.map((schedule) => [
@@ -70,11 +77,19 @@ export function pauseField({ paused }: Pick<Queue, 'paused'>): Fields {
 
 export function queueFields(settings: QueueSettings): Fields {
   return fieldsOf('QueueSettings', settings, {
-    rate: (rate) => formatRate(rate as RateLimit),
-    ratePerKey: (rate) => formatRate(rate as RateLimit),
-    defaultRate: (rate) => formatRate(rate as RateLimit),
+    rate: writeRate,
+    ratePerKey: writeRate,
+    defaultRate: writeRate,
     placementOptions: (options) => fieldsOf('PlacementOptions', options as object),
   });
+}
+
+export function limitFields(settings: LimitSettings): Fields {
+  return fieldsOf('LimitSettings', settings, { rate: writeRate, ratePerKey: writeRate });
+}
+
+function writeRate(rate: unknown): string {
+  return formatRate(rate as RateLimit);
 }
 
 /** Formats a rate limit as `parseRate` reads it. */

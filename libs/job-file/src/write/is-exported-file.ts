@@ -17,6 +17,6 @@ export function isExportedFile(text: string): boolean {
     // An export has no aliases.
     return false;
   }
-  const keys = isFields(value) ? Object.keys(value).filter((key) => key !== 'workdays') : [];
+  const keys = isFields(value) ? Object.keys(value).filter((key) => key !== 'limits' && key !== 'workdays') : [];
   return keys.join() === 'queues,schedules' && yamlText(value, ['binary']) === text;
 }

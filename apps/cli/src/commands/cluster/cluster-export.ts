@@ -1,6 +1,13 @@
 import { readFileSync, statSync } from 'node:fs';
 import { VERSION } from '@synod/base';
-import type { ClusterStatus, Schedule } from '@synod/client';
+import {
+  SynodClientError,
+  type ClusterStatus,
+  type Limit,
+  type Queue,
+  type Schedule,
+  type SynodClient,
+} from '@synod/client';
 import { MAX_TEXT_BYTES, UsageError, type UsageCommand } from '@synod/config';
 import { exportedFile, isExportedFile, isKnown } from '@synod/job-file';
 import { exportBundles } from '../../files/export-bundles.js';
@@ -23,10 +30,10 @@ const EXPORT: OutputKind = { name: 'export', matches: isExport };
 export function addExportCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('export')
-    .summary('export queues and schedules as a job file')
+    .summary('export queues, limits and schedules as a job file')
     .description(
-      'Writes schedules, working days and queue settings as YAML that `synod apply` accepts, for review or for moving them to ' +
-        'another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
+      'Writes schedules, working days, queue settings and named limits as YAML that `synod apply` accepts, for review or ' +
+        'for moving them to another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
         'as secret. Large payloads and the files that scheduled jobs send are written to the folder NAME.files beside ' +
         'the file; only admins may export such files. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
         'out, the exit status is 1. Jobs and notifications are not exported: only a backup has them. ' +
@@ -47,6 +54,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     const isPrinted = isStandardOutput(file);
     if (!isPrinted && !force) await refuseUnrelatedFile(file, EXPORT);
     const queues = await client.queues.list();
+    const limits = await listLimits(client);
     const schedules: Schedule[] = [];
     for await (const schedule of client.schedules.list()) {
       const reason = reasonToLeaveOut(schedule);
@@ -59,7 +67,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     const workdays = await client.workdays.list();
     const target = isPrinted || isStream(file) ? undefined : file;
     const exported = await exportPayloads(session, await exportBundles(session, schedules, target), target);
-    const text = exportedFile(queues, exported, isPrinted && session.writesJson ? 'json' : 'yaml', workdays);
+    const text = exportedFile(queues, exported, isPrinted && session.writesJson ? 'json' : 'yaml', workdays, limits);
     if (text === undefined) {
       const message = 'a job has bytes that are no text, which JSON can’t hold: leave out --output json';
       throw new UsageError({ code: 'invalidCombination', option: '--output' }, message);
@@ -67,7 +75,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     if (isPrinted) await session.print(Buffer.from(text));
     else {
       await writeOutputFile(file, [Buffer.from(text)], EXPORT);
-      const shown = { file, queues: queues.length, schedules: schedules.length };
+      const shown = { file, queues: queues.length, limits: limits.length, schedules: schedules.length };
       await session.show(shown, () => `${file} holds ${schedules.length} schedules, and the queue settings\n`);
     }
     for (const { scheduleId, pauseReason } of schedules) noteReason(session, `schedule ${scheduleId}`, pauseReason);
@@ -77,11 +85,30 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
         session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
     }
     for (const { queue, pauseReason } of queues) noteReason(session, `queue ${queue}`, pauseReason);
+    for (const { name, pauseReason } of limits) noteReason(session, `limit ${name}`, pauseReason);
+    for (const name of hiddenLimits(queues, limits))
+      session.note(`limit ${name} is not in it: the token doesn't cover all of its queues`);
     // Ignore a failure to list the notifications. A token that is limited to certain queues isn't allowed to list them.
     for (const { name } of await client.notifications.list().catch(() => []))
       session.note(`notification ${name} is not in it: submit its own file`);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);
   });
+}
+
+/** A cluster that hasn't been upgraded from 0.8 yet has no named limits, and is exported without them. */
+async function listLimits(client: SynodClient): Promise<readonly Limit[]> {
+  try {
+    return await client.limits.list();
+  } catch (error) {
+    if (error instanceof SynodClientError && error.facts.code === 'unimplemented') return [];
+    throw error;
+  }
+}
+
+/** Returns the names of the limits that the queues are in, and that the caller may not read. */
+function hiddenLimits(queues: readonly Queue[], limits: readonly Limit[]): string[] {
+  const shown = new Set(limits.map(({ name }) => name));
+  return [...new Set(queues.flatMap((queue) => queue.limits))].filter((name) => !shown.has(name));
 }
 
 function isExport(path: string): boolean {

@@ -26,8 +26,8 @@ export function addApplyCommand(root: UsageCommand, session: CliSession): void {
     .command('apply')
     .summary('make the cluster match the definitions in job files')
     .description(
-      'Creates and updates the schedules, queues, working days and notifications in job files, and prints what ' +
-        'differs. Everything is checked before anything changes. A definition that was changed outside apply, or ' +
+      'Creates and updates the schedules, queues, limits, working days and notifications in job files, and prints ' +
+        'what differs. Everything is checked before anything changes. A definition that was changed outside apply, or ' +
         'that belongs to another set, is not overwritten without --force. One-off jobs are never started. If the ' +
         'command is interrupted, repeat it.',
     )
@@ -49,7 +49,7 @@ export function addDiffCommand(root: UsageCommand, session: CliSession): void {
     .command('diff')
     .summary('show what synod apply would change')
     .description(
-      'Compares the schedules, queues, working days and notifications in job files with those in the cluster. ' +
+      'Compares the schedules, queues, limits, working days and notifications in job files with the cluster. ' +
         'Defaults, pauses and masked secrets are no difference, and secrets are never printed. Exits with 0 ' +
         'without a difference, with 1 if there is one, and with 2 or more after an error.',
     )

@@ -75,9 +75,10 @@ async function planFiles(
 ): Promise<readonly PlannedJob[]> {
   const files = await readValidJobFiles(session, names, flags);
   await refuseUnknownWorkdays(session.client, files);
-  for (const { queues, schedules, workdays } of files) {
+  for (const { queues, limits, schedules, workdays } of files) {
     for (const { name } of workdays) session.note(`workdays ${name} would be set`);
     for (const { queue } of queues) session.note(`queue ${queue} would be set; this plan goes by what it is now`);
+    for (const { name } of limits) session.note(`limit ${name} would be set; this plan goes by what it is now`);
     for (const { scheduleId } of schedules) session.note(`schedule ${scheduleId} would be set`);
   }
   const jobs = files.flatMap((file) => file.jobs);

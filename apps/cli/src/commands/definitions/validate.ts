@@ -19,8 +19,8 @@ export function addValidateCommand(root: UsageCommand, session: CliSession): voi
     .command('validate')
     .summary('check job files, without a cluster')
     .description(
-      'Checks the jobs, workflows, schedules, queues and notifications in job files as the cluster would, and that ' +
-        'no name is defined twice. Needs no cluster. Prints each problem with its file and line, and exits with 2 ' +
+      'Checks the jobs, workflows, schedules, queues, limits and notifications in job files as the cluster would, ' +
+        'and that no name is defined twice. Needs no cluster. Prints each problem with its file and line, and exits with 2 ' +
         'if there is any. Also prints a notice for what is valid, but cannot do what it seems to mean.',
     )
     .argument('<path...>', 'job files, or folders to search for .yaml, .yml and .json files; - reads standard input')

@@ -38,8 +38,8 @@ export interface FilesFlags extends ParameterFlags {
 const MOST_QUOTED = 3;
 
 /**
- * Submits job files, if all of them are valid. First sets the queues, schedules and notifications that they define, and
- * then submits all their jobs atomically. The file name `-` means standard input.
+ * Submits job files, if all of them are valid. First sets what they define, such as queues and schedules, and then
+ * submits all their jobs atomically. The file name `-` means standard input.
  */
 export async function submitFiles(session: CliSession, names: readonly string[], flags: FilesFlags): Promise<void> {
   const files = await readValidJobFiles(session, names, flags);
@@ -56,6 +56,8 @@ export async function submitFiles(session: CliSession, names: readonly string[],
     noteWarnings(session, result);
     if (result.change === 'updated') updatedWorkdays.push(name);
   }
+  // Limits come before queues, so that a queue whose own limits move to a named limit is never without any.
+  await setLimits(session, files, names);
   for (const [index, file] of files.entries()) await setUp(session, file, names[index] ?? '');
   // Schedules come after notifications, so that even a schedule's first failure is reported.
   const updated = { schedules: await setSchedules(session, files, names), workdays: updatedWorkdays };
@@ -91,6 +93,21 @@ function keyOf(files: readonly JobFile[], names: readonly string[], flags: Files
     idempotencyKey: flags.idempotencyKey ?? files[keyed]?.idempotencyKey,
     idempotencyKeyLifetime: flags.idempotencyKeyLifetime ?? files[keyed]?.idempotencyKeyLifetimeMs,
   });
+}
+
+/** Creates or updates the named limits of all files. A limit is paused or resumed only if its file sets `paused`. */
+async function setLimits(session: CliSession, files: readonly JobFile[], names: readonly string[]): Promise<void> {
+  const ofFiles = files.flatMap((file, index) => file.limits.map((it) => ({ ...it, fileName: names[index] ?? '' })));
+  if (ofFiles.length === 0) return;
+  const { limitsInOrder } = await import('../../validation/check-local-files.js');
+  const { limits } = session.client;
+  for (const { limit } of limitsInOrder(ofFiles, await limits.list())) {
+    const { place, name, settings, paused, fileName } = limit;
+    await placed(limits.set(name, settings), (field) => String(place.field(plainName(field))));
+    if (paused === true) await limits.pause(name, { reason: `as ${fileName} says` });
+    else if (paused === false) await limits.resume(name);
+    session.note(`limit ${name} is set`);
+  }
 }
 
 /**

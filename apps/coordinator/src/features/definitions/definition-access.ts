@@ -1,3 +1,4 @@
+import { CommandRefusedError } from '@synod/contracts';
 import { definitionIdOf } from '@synod/jobs';
 import type { DefinitionCommand, DefinitionKind, JobsView } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
@@ -5,6 +6,7 @@ import type { CallContext, RpcError } from '@synod/rpc';
 import { callerOf, checkQueue, checkSpec, queuesOf } from '../../api/access/caller.js';
 import { OPERATE, OPERATE_QUEUE, SUBMIT, SUBMIT_TO_ALL_QUEUES } from '../../api/access/permissions.js';
 import type { Permission } from '../../api/access/permissions.js';
+import { maySeeLimit } from '../limits/index.js';
 import { checkMayReadUpstreams } from '../schedules/index.js';
 
 /** The permissions of the RPCs that set each kind of definition directly. */
@@ -38,6 +40,10 @@ export function checkMaySee(view: JobsView, call: CallContext, command: Definiti
   const { kind, name } = definitionIdOf(command);
   if (kind === 'notification') throw needsAllQueues(kind);
   if (kind === 'queue') checkQueue(call, name);
+  const limit = kind === 'limit' ? view.limits.get(name) : undefined;
+  if (limit !== undefined && !maySeeLimit(call, limit))
+    throw new CommandRefusedError({ code: 'limitNotCovered', name });
+  if (command.type === 'setLimit') for (const queue of command.settings.queues) checkQueue(call, queue);
   const stored = kind === 'schedule' ? view.schedule(name) : undefined;
   if (stored !== undefined) checkSpec(call, stored.spec.job);
   if (command.type !== 'setSchedule') return;

@@ -2,6 +2,7 @@ import {
   ContractError,
   notificationNameFromWire,
   notificationSpecFromWire,
+  setLimitFromWire,
   setQueueFromWire,
   setWorkdaysFromWire,
 } from '@synod/contracts';
@@ -54,6 +55,7 @@ async function prepare(
     await refuseDroppedSettings(modules, command, call);
     return { command };
   }
+  if (wire.limit) return { command: setLimitFromWire({ name, settings: wire.limit }) };
   if (wire.notification) {
     const spec = notificationSpecFromWire({ name, spec: wire.notification });
     return { command: setNotificationCommand(notificationNameFromWire({ name }), spec) };

@@ -1,5 +1,5 @@
 import { describeError } from '@synod/contracts';
-import { MIN_SERVING_LEVEL, SECRET_MASK } from '@synod/jobs';
+import { MIN_SERVING_LEVEL, NAMED_LIMITS_LEVEL, SECRET_MASK } from '@synod/jobs';
 import type { Command, CommandReply, TokenRecord } from '@synod/jobs';
 import { ClientPool, createRpcServer, knownFieldsMetadata } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
@@ -309,5 +309,59 @@ describe('schedules that wait for each other', () => {
     token = { role: 'admin', queues: ['default'] };
     await expect(plan([waiting('a', 'b')])).rejects.toMatchObject({ reason: 'WRONG_QUEUE' });
     await expect(applyOne(waiting('a', 'b'))).rejects.toMatchObject({ reason: 'WRONG_QUEUE' });
+  });
+});
+
+describe('named limits', () => {
+  const limit = (name: string, ...queues: string[]) => ({ name, set: 'red', limit: { queues } });
+  const FOUR_LIMITS = ['a', 'b', 'c', 'd'].map((name) => limit(name, 'mail'));
+
+  beforeEach(async () => {
+    await start();
+    state.apply({ type: 'setFeatureLevel', level: NAMED_LIMITS_LEVEL });
+  });
+
+  it('a plan sets a limit before a queue, whose own limits it may replace', async () => {
+    expect(await plan([QUEUE, limit('a', 'mail')])).toMatchObject([{ kind: 'limit' }, { kind: 'queue' }]);
+  });
+
+  it('a plan makes room for a queue that is in four limits, or predicts the refusal', async () => {
+    await apply(...FOUR_LIMITS);
+    expect(await plan([limit('e', 'mail'), limit('a', 'other')])).toMatchObject([
+      { name: 'a', action: 'update', problem: '' },
+      { name: 'e', action: 'create', problem: '' },
+    ]);
+    const [{ problem } = {}] = await plan([limit('e', 'mail')], { pruneSet: 'red' });
+    await expect(applyOne(limit('e', 'mail'))).rejects.toThrow(problem || 'no problem was predicted');
+  });
+
+  it('a plan refuses to prune a limit with a paused key, and warns that a paused limit stays', async () => {
+    await apply(limit('a', 'mail'), { ...limit('b', 'mail'), paused: true });
+    state.apply({ type: 'pauseLimitKey', name: 'a', limitKey: 'acme', paused: true, reason: '' });
+    expect(await plan([], { pruneSet: 'red', allowEmpty: true })).toMatchObject([
+      { name: 'b', problem: '', warnings: [expect.stringContaining('stays paused')] },
+      { name: 'a', problem: expect.stringContaining('synod limit') as string },
+    ]);
+  });
+
+  it('a token plans a limit only if it covers all its queues, and learns no other queue', async () => {
+    await apply(limit('wide', 'mail', 'hidden'));
+    token = { role: 'operator', queues: ['mail'] };
+    expect(await plan([limit('narrow', 'mail')])).toMatchObject([{ action: 'create', denial: '' }]);
+    const plans = [
+      () => plan([limit('wide', 'mail')]),
+      () => plan([], { pruneSet: 'red', allowEmpty: true }),
+      () => plan([limit('narrow', 'mail', 'other')]),
+    ];
+    for (const refused of plans) {
+      await expect(refused()).rejects.toMatchObject({ reason: 'WRONG_QUEUE' });
+      await expect(refused()).rejects.not.toThrow('hidden');
+    }
+  });
+
+  it("a limit's violations name their place in the request", async () => {
+    await expect(plan([limit('a', 'no name')])).rejects.toMatchObject({
+      facts: { violations: [{ field: 'definitions[0].limit.queues[0]' }] },
+    });
   });
 });

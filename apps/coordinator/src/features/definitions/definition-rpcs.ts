@@ -36,7 +36,7 @@ export function definitionRpcs(modules: DefinitionRpcModules) {
         method: 'POST',
         path: '/v1/definitions:plan',
         tag: 'schedules',
-        summary: 'Compare schedules, queues, working days and notifications with those in the cluster',
+        summary: 'Compare schedules, queues, limits, working days and notifications with those in the cluster',
         bodyRequired: true,
         problems: [409],
         example: { definitions: [EXAMPLE], pruneSet: 'production' },

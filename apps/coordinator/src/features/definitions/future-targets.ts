@@ -5,7 +5,7 @@ import { DEFAULT_QUEUE } from '@synod/wire';
 /** Knows which of the schedules and queues that notifications watch will exist once a plan is carried out. */
 export class FutureTargets {
   private readonly commands: ReadonlyMap<string, DefinitionCommand>;
-  private scheduledQueues: ReadonlySet<string> | undefined;
+  private usedQueues: ReadonlySet<string> | undefined;
 
   constructor(
     private readonly view: JobsView,
@@ -38,15 +38,19 @@ export class FutureTargets {
       .map((it) => `the notification ${it.name} watches it, so no job will match: change its ${kind}, or delete it`);
   }
 
-  /** A queue needs no definition: it also exists through its jobs, and through the schedules that submit to it. */
+  /** A queue needs no definition: it also exists through its jobs, its limits and the schedules that submit to it. */
   willExist(id: DefinitionId): boolean {
     const { kind, name } = id;
     const command = this.commands.get(definitionKey(id));
     const stored = kind === 'schedule' ? this.view.schedule(name) : this.view.queue(name);
     if (command === undefined ? stored !== undefined : !isDeletion(command)) return true;
     if (kind === 'schedule') return false;
-    this.scheduledQueues ??= new Set(this.scheduledJobs().flatMap(queuesOf));
-    return name === DEFAULT_QUEUE || this.scheduledQueues.has(name);
+    this.usedQueues ??= new Set([...this.scheduledJobs().flatMap(queuesOf), ...this.queuesOfPlannedLimits()]);
+    return name === DEFAULT_QUEUE || this.usedQueues.has(name);
+  }
+
+  private queuesOfPlannedLimits(): string[] {
+    return [...this.commands.values()].flatMap((it) => (it.type === 'setLimit' ? it.settings.queues : []));
   }
 
   private scheduledJobs(): JobSpec[] {

@@ -12,6 +12,7 @@ import type { CallContext } from '@synod/rpc';
 import { queuesOf } from '../../api/access/caller.js';
 import type { NotificationWarnings } from '../notifications/index.js';
 import { denialOf } from './definition-access.js';
+import { FutureLimits } from './future-limits.js';
 import { FutureTargets } from './future-targets.js';
 import { FutureSchedules } from './future-schedules.js';
 
@@ -35,6 +36,7 @@ const TOO_MANY = {
 export class PlanChecks {
   private readonly commands: ReadonlyMap<string, DefinitionCommand>;
   readonly schedules: FutureSchedules;
+  readonly limits: FutureLimits;
   private readonly targets: FutureTargets;
   private readonly maySeeNotifications: boolean;
   private readonly mayChangeSchedules: boolean;
@@ -59,6 +61,7 @@ export class PlanChecks {
     this.mayChangeSchedules = denialOf(call, 'schedule') === undefined;
     this.commands = new Map(planned.map(({ command }) => [definitionKey(definitionIdOf(command)), command]));
     this.schedules = new FutureSchedules(view, [...this.commands.values()], call);
+    this.limits = new FutureLimits(view, [...this.commands.values()]);
     this.targets = new FutureTargets(view, [...this.commands.values()]);
   }
 
@@ -66,7 +69,11 @@ export class PlanChecks {
   problemOf(command: DefinitionCommand, action: DefinitionAction): string | undefined {
     const overLimit = action === 'create' ? this.countCreation(definitionIdOf(command)) : undefined;
     const refusal =
-      overLimit ?? this.brokenReference(command) ?? this.unavailableSecret(command) ?? this.untrackedKeys(command);
+      overLimit ??
+      this.brokenReference(command) ??
+      this.unavailableSecret(command) ??
+      this.untrackedKeys(command) ??
+      this.limits.refusalOf(command);
     return refusal ? describeError(new CommandRefusedError(refusal))?.message : this.schedules.problemOf(command);
   }
 
@@ -100,6 +107,7 @@ export class PlanChecks {
     const ofWatchers =
       isDeletion(command) && this.maySeeNotifications ? this.targets.warningsOfDeletion({ kind, name }) : [];
     if (command.type === 'resetQueue') return [...this.warningsOfPrunedQueue(name), ...ofWatchers];
+    if (command.type === 'deleteLimit') return this.limits.warningsOfPruning(name);
     if (command.type === 'deleteNotification') {
       const unsent = this.view.notifications.outbox().filter(({ incident }) => incident.notification === name).length;
       return unsent === 0 ? [] : [`its undelivered messages (${unsent}) are deleted with it`];
@@ -173,6 +181,7 @@ export class PlanChecks {
 
   private isRunning({ kind, name }: DefinitionId): boolean {
     if (kind === 'queue') return this.view.queue(name)?.paused === false;
+    if (kind === 'limit') return this.view.limits.get(name)?.paused === false;
     return kind === 'schedule' && this.view.schedule(name)?.paused === false;
   }
 

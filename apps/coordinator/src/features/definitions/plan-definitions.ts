@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { boundOf, conflictText, deletionOf, RequestRefusedError, specBytes, specBytesBound } from '@synod/contracts';
 import type { GivenDefinition } from '@synod/contracts';
-import { bundlesOf, DEFINITION_KINDS, definitionIdOf, definitionKey, isDeletion } from '@synod/jobs';
-import type { DefinitionCommand, DefinitionId, JobsView, Judgement, SetDefinition } from '@synod/jobs';
+import { bundlesOf, definitionIdOf, definitionKey, isDeletion } from '@synod/jobs';
+import type { DefinitionCommand, DefinitionId, DefinitionKind, JobsView, Judgement, SetDefinition } from '@synod/jobs';
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireDefinitionChangeInput, WireDefinitionInput } from '@synod/wire';
@@ -25,6 +25,15 @@ const DEFINITIONS_PER_TURN = 20;
 const MAX_SHOWN_BYTES = 5 * 2 ** 20;
 /** About how much memory a workflow takes for each byte that it is stored in, if its steps inherit many variables. */
 const MEMORY_PER_STORED_BYTE = 8;
+
+/** Named limits come before queues, so that a queue whose own limits move to a named limit is never without any. */
+const CREATION_ORDER: Readonly<Record<DefinitionKind, number>> = {
+  workdays: 1,
+  limit: 2,
+  queue: 3,
+  notification: 4,
+  schedule: 5,
+};
 
 export interface PlanModules {
   readonly view: JobsView;
@@ -68,7 +77,7 @@ export async function planDefinitions(
   const show = shownWithin(MAX_SHOWN_BYTES);
   const replacedFiles = new ReplacedFiles(view, onThreadPool);
   const changes: WireDefinitionChangeInput[] = [];
-  for await (const step of inTurns(checks.schedules.inSafeOrder(planned), call)) {
+  for await (const step of inTurns(checks.limits.inSafeOrder(checks.schedules.inSafeOrder(planned)), call)) {
     checkMaySee(view, call, step.command);
     const change = changeOf({ view, checks, show }, step, call);
     const replaced = change.action === 'update' ? replacedBundles(view, step.command) : [];
@@ -148,7 +157,7 @@ function leftOver(view: JobsView, definitions: readonly DefinitionId[], set: str
 }
 
 function inCreationOrder<Id extends DefinitionId>(ids: readonly Id[]): Id[] {
-  return DEFINITION_KINDS.flatMap((kind) => ids.filter((id) => id.kind === kind));
+  return ids.toSorted((left, right) => CREATION_ORDER[left.kind] - CREATION_ORDER[right.kind]);
 }
 
 /** Returns a function that converts definitions to their API form, and returns undefined once they take `maxBytes`. */

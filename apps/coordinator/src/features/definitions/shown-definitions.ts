@@ -15,6 +15,10 @@ export function storedDefinition(view: JobsView, { kind, name }: DefinitionId): 
     const settings = view.queue(name)?.settings;
     return settings && { type: 'setQueue', queue: name, settings, ifRevision: undefined };
   }
+  if (kind === 'limit') {
+    const settings = view.limits.get(name)?.settings;
+    return settings && { type: 'setLimit', name, settings };
+  }
   if (kind === 'notification') {
     const notification = view.notifications.get(name)?.spec;
     return notification && { type: 'setNotification', name, notification, keepsKey: false };

@@ -1,5 +1,6 @@
 import {
   scheduleSpecToWire,
+  setLimitRequest,
   setNotificationRequest,
   setQueueRequest,
   setWorkdaysRequest,
@@ -60,9 +61,13 @@ export async function checkResponse(
   };
 }
 
-function definitionsIn({ workdays, queues, notifications, schedules }: JobFile): WireJobFileDefinitionInput[] {
+function definitionsIn({ workdays, queues, limits, notifications, schedules }: JobFile): WireJobFileDefinitionInput[] {
   return [
     ...workdays.map(({ name, spec }) => ({ definition: { name, workdays: setWorkdaysRequest(name, spec).spec } })),
+    ...limits.map(({ name, settings, paused }) => ({
+      definition: { name, limit: setLimitRequest(name, settings).settings },
+      paused,
+    })),
     ...queues.map(({ queue: name, settings, paused }) => ({
       definition: { name, queue: setQueueRequest(name, settings).settings },
       paused,
