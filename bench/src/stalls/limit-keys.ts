@@ -21,7 +21,7 @@ const HIGHEST_LIMIT = 10_000;
 const PAUSED_KEYS = 100;
 const PAUSE_MS = 5_000;
 
-const keyAt = (index: number) => `customer-${index}`;
+export const keyAt = (index: number) => `customer-${index}`;
 
 /** Lists, limits, pauses and resumes the keys of a backlog that no worker serves. Each step has figures of its own. */
 export function measureLimitKeys(cluster: LocalCluster, backlog: KeyedBacklog): Promise<Figure[]> {
@@ -34,7 +34,7 @@ export function measureLimitKeys(cluster: LocalCluster, backlog: KeyedBacklog): 
     };
 
     await setQueue(api, { fair: true, maxRunningPerKey: backlog.maxRunningPerKey });
-    await submitBacklog(api, backlog);
+    await submitBacklog(api, backlog, [queue]);
     await watch('list', () => api.call('ListQueueKeys', { queue }));
     await watch('limit', () => api.call('SetQueueKey', { ...key, limits: { maxRunning: HIGHEST_LIMIT } }));
     await watch('pause', () => api.call('PauseQueueKey', key));
@@ -55,9 +55,15 @@ async function setQueue(api: Api, settings: WireQueueSettingsInput): Promise<voi
   });
 }
 
-function submitBacklog(api: Api, { jobs, keys }: KeyedBacklog): Promise<void> {
-  let next = 0;
-  const nextJob = () => ({ handler: { handler: 'unserved' }, queue, limitKey: keyAt(next++ % keys) });
+/** Jobs get the queues in turn too, and each round of the keys begins with another queue. */
+export function submitBacklog(api: Api, { jobs, keys }: KeyedBacklog, queues: readonly string[]): Promise<void> {
+  let submitted = 0;
+  const nextJob = () => {
+    const index = submitted++;
+    const keyIndex = index % keys;
+    const queueIndex = (keyIndex + Math.floor(index / keys)) % queues.length;
+    return { handler: { handler: 'unserved' }, queue: queues[queueIndex], limitKey: keyAt(keyIndex) };
+  };
   return inChunks(jobs, { size: 1_000, atOnce: 2 }, (size) => api.call('SubmitJobs', { specs: listOf(size, nextJob) }));
 }
 

@@ -5,6 +5,7 @@ import type { Row } from '../report.js';
 import { measureBulkDeletion } from './bulk-deletion.js';
 import { measureDueJobs } from './due-jobs.js';
 import { measureLimitKeys } from './limit-keys.js';
+import { measureNamedLimit } from './named-limit.js';
 import { measureFailedItems, measureResumedItems, measureSkippedItems, measureWaitingItems } from './nested-items.js';
 import { measurePriorityChange } from './priority-change.js';
 import type { Figure } from './stall-watch.js';
@@ -62,6 +63,8 @@ const CASES = {
   'one-key': { ...BACKLOG, measure: limitKeys(1, 2) },
   'wide-keys': { ...BACKLOG, measure: limitKeys(100, 10_000) },
   'many-keys': { ...BACKLOG, measure: limitKeys(100_000, 2) },
+  'limit-one-key': { ...BACKLOG, measure: namedLimit(1, 0) },
+  'limit-many-keys': { ...BACKLOG, measure: namedLimit(100_000, 2) },
   'nested-waiting': { ...INNER_STEPS, measure: measureWaitingItems },
   'nested-skipped': { ...INNER_STEPS, measure: measureSkippedItems },
   'nested-failed': { ...INNER_STEPS, measure: measureFailedItems },
@@ -90,6 +93,10 @@ export function measureStalls({ case: only, scale, coordinators = 1, beside }: S
 
 function limitKeys(keys: number, maxRunningPerKey: number): StallCase['measure'] {
   return (cluster, jobs) => measureLimitKeys(cluster, { jobs, keys, maxRunningPerKey });
+}
+
+function namedLimit(keys: number, maxRunningPerKey: number): StallCase['measure'] {
+  return (cluster, jobs) => measureNamedLimit(cluster, { jobs, keys, maxRunningPerKey });
 }
 
 function workerLoss(handler: WorkerLoss['handler'], outcome: WorkerLoss['outcome']): StallCase['measure'] {

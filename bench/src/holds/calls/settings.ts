@@ -8,9 +8,11 @@ import type { Calls } from './context.js';
 
 const BACKLOG = { queue: 'backlog' };
 const KEY = { ...BACKLOG, limitKey: 'key-0' };
+const LIMIT = { name: 'customer' };
+const LIMIT_KEY = { ...LIMIT, limitKey: KEY.limitKey };
 const NOTIFICATION = { name: 'everything' };
 
-/** The calls for queues, secrets, notifications and access. */
+/** The calls for queues, named limits, secrets, notifications and access. */
 export const SETTING_CALLS = {
   ListQueues: ({ send }) => send('all', {}),
   GetQueue: ({ send }) => send('a backlog', BACKLOG),
@@ -29,6 +31,20 @@ export const SETTING_CALLS = {
   ResetQueueKey: ({ send }) => send('a key of a backlog', KEY),
   ResetQueue: ({ send }) => send('a backlog', BACKLOG),
   RedriveQueue: ({ send }) => send('dead letters', { queue: 'failures' }),
+
+  SetLimit: ({ send }) => send('over a backlog', { ...LIMIT, settings: { queues: ['backlog'], maxRunningPerKey: 2 } }),
+  ListLimits: ({ send }) => send('all', {}),
+  GetLimit: ({ send }) => send('over a backlog', LIMIT),
+  PauseLimit: ({ send }) => send('over a backlog', LIMIT),
+  ResumeLimit: ({ send }) => send('over a backlog', LIMIT),
+  ListLimitKeys: ({ send }) => send('a backlog', { ...LIMIT, pageSize: 1_000 }),
+  GetLimitKey: ({ send }) => send('a key of a backlog', LIMIT_KEY),
+  SetLimitKey: ({ send }) => send('the highest limit', { ...LIMIT_KEY, limits: { maxRunning: 10_000 } }),
+  PauseLimitKey: ({ send }) => send('a key of a backlog', LIMIT_KEY),
+  ResumeLimitKey: ({ send }) => send('a key of a backlog', LIMIT_KEY),
+  ResetLimitKey: ({ send }) => send('a key of a backlog', LIMIT_KEY),
+  ResetLimit: ({ send }) => send('over a backlog', LIMIT),
+  DeleteLimit: ({ send }) => send('over a backlog', LIMIT),
 
   ListSecrets: ({ send }) => send('all', {}),
   DeleteSecret: ({ send }) => send('a secret that all schedules use', { name: SECRET }),
