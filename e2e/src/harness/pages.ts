@@ -19,7 +19,6 @@ export const FOLLOWED = {
     'docs/using/porting-processors.md',
     'docs/using/schedules.md',
     'docs/using/webhooks.md',
-    'docs/using/fair-share.md',
     'docs/using/notifications.md',
     'docs/using/queues.md',
     'docs/using/scripts.md',
@@ -63,6 +62,7 @@ export const FOLLOWED = {
     'docs/using/python-client.md',
     'docs/using/porting-tasks.md',
     'docs/using/from-celery.md',
+    'docs/using/fair-share.md',
   ],
 } as const;
 

@@ -16,6 +16,7 @@ const GUIDES_WITH_A_WORKER = {
   'docs/using/python-client.md': 6,
   'docs/using/porting-tasks.md': 2,
   'docs/using/from-celery.md': 3,
+  'docs/using/fair-share.md': 7,
 };
 /** The examples that must pass mypy, together with the modules that they import. */
 const TYPED_EXAMPLES = [

@@ -9,7 +9,16 @@ export function addQueueMetrics(
   metrics: ExposedMetrics,
   view: Pick<
     JobsView,
-    'hold' | 'queues' | 'queueRoom' | 'queueBlock' | 'readyClasses' | 'job' | 'workers' | 'sharing' | 'prefetching'
+    | 'hold'
+    | 'limits'
+    | 'queues'
+    | 'queueRoom'
+    | 'queueBlock'
+    | 'readyClasses'
+    | 'job'
+    | 'workers'
+    | 'sharing'
+    | 'prefetching'
   >,
   clock: Pick<Clock, 'wallMs'>,
 ): void {
@@ -75,7 +84,11 @@ export function addQueueMetrics(
     'Cap on unfinished jobs; absent without a cap',
     ({ settings }) => settings.maxUnfinished,
   );
-  addQueueGauge('synod_queue_paused', '1 while the queue is paused', ({ paused }) => (paused ? 1 : 0));
+  addQueueGauge(
+    'synod_queue_paused',
+    '1 while the queue or one of its named limits is paused',
+    ({ paused, limits = [] }) => Number(paused || limits.some((name) => view.limits.get(name)?.paused)),
+  );
 }
 
 function addShareMetrics(

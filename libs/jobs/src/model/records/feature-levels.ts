@@ -565,6 +565,7 @@ export const OTHER_HANDLERS_LEVEL = 19;
 
 /** The feature level from which a repeated idempotency key matches even if the jobs' limit keys differ. */
 export const IGNORED_LIMIT_KEYS_LEVEL = 19;
+
 /** The feature level from which several queues can share a named limit. */
 export const NAMED_LIMITS_LEVEL = 19;
 
