@@ -235,6 +235,7 @@ export type {
   SetLimit,
   SetLimitKey,
 } from './model/commands/limit-commands.js';
+export { isLimitCommand } from './model/commands/limit-commands.js';
 export {
   MAX_LIMITS_PER_QUEUE,
   MAX_NAMED_LIMITS,

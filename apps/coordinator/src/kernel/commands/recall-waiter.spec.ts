@@ -1,11 +1,12 @@
 import type { RequestRefusedError } from '@synod/contracts';
-import { featureLabels } from '@synod/jobs';
+import { featureLabels, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { anEnd, aSpec, aWorker, TestState } from '../../testing/basics.spec-support.js';
 import { CHANGE_RECALL_WAIT_MS, RECALL_WAIT_MS, RecallWaiter, SUBMISSION_RECALL_WAIT_MS } from './recall-waiter.js';
 
 const PAUSE = { type: 'pauseQueue', queue: 'default', paused: true, reason: '' } as const;
+const NO_NUMBERS = { queues: ['default'], maxRunning: 0, maxRunningPerKey: 0 };
 const UNANSWERED = { code: 'recallUnanswered' };
 
 /** A real state machine with one full worker, which has prefetched two jobs. The tests act on the second. */
@@ -21,9 +22,9 @@ class Scene {
     propose: (command) => Promise.resolve(this.apply(command)),
   });
 
-  constructor(changes: Partial<JobSpec> = {}) {
+  constructor(changes: Partial<JobSpec> = {}, level = 17) {
     const { state } = this;
-    state.apply({ type: 'setFeatureLevel', level: 17 });
+    state.apply({ type: 'setFeatureLevel', level });
     const worker = aWorker('w1', { capacity: 1, labels: featureLabels(['recalls']) });
     state.apply({ type: 'openAgentSession', worker, held: [] });
     state.assign(state.submit(1)[0] as JobId, 'w1');
@@ -97,6 +98,20 @@ describe('a command that recalls a prefetched job', () => {
       expect(await pause()).toMatchObject({ type: 'queueChanged' });
     },
   );
+
+  it.each<Command>([
+    { type: 'setLimit', name: 'customer', settings: { ...NO_NUMBERS, maxRunningPerKey: 1 } },
+    { type: 'pauseLimit', name: 'customer', paused: true, reason: '' },
+    { type: 'setLimitKey', name: 'customer', limitKey: 'acme', limits: { maxRunning: 1 } },
+    { type: 'pauseLimitKey', name: 'customer', limitKey: 'acme', paused: true, reason: '' },
+  ])('is answered after the worker if it changes a named limit with $type', async (command) => {
+    const scene = new Scene({ limitKey: 'acme' }, MAX_FEATURE_LEVEL);
+    const creation = await scene.propose({ type: 'setLimit', name: 'customer', settings: NO_NUMBERS });
+    const change = await scene.propose(command);
+    expect([await creation(), await change()]).toMatchObject([{ type: 'queueChanged' }, undefined]);
+    scene.answer('givenBack');
+    expect(await change()).toMatchObject({ type: 'queueChanged' });
+  });
 
   it.each([
     [PAUSE, RECALL_WAIT_MS],

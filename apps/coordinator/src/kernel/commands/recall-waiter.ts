@@ -1,5 +1,6 @@
 import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
+import { isLimitCommand } from '@synod/jobs';
 import type { AppliedEntry, Command, CommandReply, JobId, JobsView, Recall } from '@synod/jobs';
 import type { ProposeOptions } from './gateway-options.js';
 
@@ -131,6 +132,7 @@ export class RecallWaiter {
 
 /** The commands of the leader and of workers don't wait. A worker's session would otherwise hold up its own answer. */
 function waitMsOf(command: Command): number {
+  if (isLimitCommand(command)) return RECALL_WAIT_MS;
   switch (command.type) {
     case 'submitJobs':
     case 'retryJob':

@@ -13,6 +13,11 @@ const BOUNDS_MS: Partial<Record<Command['type'], number>> = {
   pauseQueue: 1_000,
   setQueue: 1_000,
   resetQueue: 1_000,
+  setLimit: 1_000,
+  deleteLimit: 1_000,
+  setLimitKey: 1_000,
+  pauseLimitKey: 1_000,
+  resetLimitKey: 1_000,
   setWorkerScheduling: 1_000,
   cancelJob: 1_000,
   changeJob: 1_000,
@@ -190,6 +195,12 @@ function stoppedBy(command: Command, reply: CommandReply, attempts: Recallable[]
       const ofQueue = attempts.filter(({ job }) => job.spec.queue === command.queue);
       if (isPaused || isLimited) return ofQueue;
       return limitsKeys ? ofQueue.filter(({ job }) => job.spec.limitKey !== undefined) : [];
+    }
+    case 'setLimitKey':
+    case 'pauseLimitKey': {
+      const { paused, limits } = view.limits.keys.get(command.name, command.limitKey);
+      const isHeld = command.type === 'pauseLimitKey' ? paused : limits.maxRunning !== undefined;
+      return isHeld ? attempts.filter(({ job }) => job.spec.limitKey === command.limitKey) : [];
     }
     case 'setWorkerScheduling': {
       const isClosed = command.scheduling !== 'active' && view.worker(command.workerId)?.scheduling !== 'active';

@@ -14,6 +14,10 @@ const URGENT_QUEUE = 'urgent';
 /** This queue never has a job. */
 export const IDLE_QUEUE = 'idle';
 
+/** This named limit has no numbers, so it leaves prefetching on until one of its keys is paused or limited. */
+const NAMED_LIMIT = 'customers';
+const KEYS = ['acme', 'globex'] as const;
+
 const BATCH_SIZE = 20;
 const POLL_MS = 25;
 /** How long before a fault the users leave the workers alone, so that it strikes one with prefetched jobs. */
@@ -42,6 +46,15 @@ const limit: Action = async (scene) => {
   await scene.api.call('ResetQueue', { queue: QUEUE });
 };
 
+const holdKey: Action = async (scene, { job }) => {
+  const { api, random } = scene;
+  const key = { name: NAMED_LIMIT, limitKey: job.spec.limitKey ?? KEYS[0] };
+  const pauseKey = () => api.call('PauseLimitKey', key);
+  const limitKey = () => api.call('SetLimitKey', { ...key, limits: { maxRunning: 1 } });
+  await twice(scene, random.pick([pauseKey, limitKey]));
+  await api.call('ResetLimitKey', key);
+};
+
 const closeWorker: Action = async (scene, { workerId }) => {
   const { api, random } = scene;
   const scheduling = random.pick(['WORKER_SCHEDULING_CORDONED', 'WORKER_SCHEDULING_DRAINING'] as const);
@@ -63,7 +76,7 @@ const submitUrgentJob: Action = ({ submitJobs, random }) => submitJobs([urgentCo
 
 const submitDelayedJob: Action = ({ submitJobs, random }) => submitJobs([{ ...urgentCommand(random), delayMs: 200 }]);
 
-const ACTIONS = [pause, limit, closeWorker, cancel, change, replace, submitUrgentJob, submitDelayedJob];
+const ACTIONS = [pause, limit, holdKey, closeWorker, cancel, change, replace, submitUrgentJob, submitDelayedJob];
 
 /** Keeps up a backlog of short commands, and disturbs those that are prefetched. */
 export class PrefetchUsers {
@@ -89,6 +102,7 @@ export class PrefetchUsers {
       api.call('SubmitJobs', { specs, idempotencyKey: `key-${(submissions += 1)}` });
     const scene = { ...clients, api, submitJobs };
     await Promise.all([
+      api.call('SetLimit', { name: NAMED_LIMIT, settings: { queues: [QUEUE, URGENT_QUEUE] } }),
       this.keepBacklog(scene),
       this.disturb(scene),
       this.changeRecalledJobs(scene),
@@ -97,6 +111,7 @@ export class PrefetchUsers {
     await clients.wait(FORGOTTEN_MS);
     await api.call('ResumeQueue', { queue: QUEUE });
     await api.call('ResetQueue', { queue: QUEUE });
+    await api.call('DeleteLimit', { name: NAMED_LIMIT, force: true });
     for (const { workerId } of this.view?.workers() ?? []) {
       await api.call('SetWorkerScheduling', { workerId, scheduling: 'WORKER_SCHEDULING_ACTIVE' });
     }
@@ -154,7 +169,7 @@ function batch(random: SeededRandom): WireJobSpecInput[] {
   if (random.chance(0.2)) return [{ ...command(random, 3, 8), array: { size: BATCH_SIZE } }];
   const specs = Array.from({ length: BATCH_SIZE }, (): WireJobSpecInput => {
     const key = { uniqueKey: `key-${random.nextUint32()}`, onDuplicate: 'DUPLICATE_POLICY_DROP' } as const;
-    const limitKey = random.pick(['', 'acme', 'globex']);
+    const limitKey = random.pick(['', ...KEYS]);
     return { ...command(random), limitKey, ...(random.chance(0.7) && key) };
   });
   const special = random.pick<WireJobSpecInput>([

@@ -25,6 +25,8 @@ const WORKERS: readonly Pick<WorkerPlan, 'capacity' | 'features'>[] = [
 const MUST_REACH = {
   'stoppedBy pauseQueue': 'a pause kept a prefetched job from starting',
   'stoppedBy setQueue': 'a new limit kept a prefetched job from starting',
+  'stoppedBy pauseLimitKey': 'the pause of a key in a named limit kept a prefetched job from starting',
+  'stoppedBy setLimitKey': "a key's own limit in a named limit kept a prefetched job from starting",
   'stoppedBy setWorkerScheduling': 'a cordon or a drain kept a prefetched job from starting',
   'stoppedBy cancelJob': 'a cancellation kept a prefetched job from starting',
   'stoppedBy submitJobs': 'an urgent job kept a prefetched job from starting',
