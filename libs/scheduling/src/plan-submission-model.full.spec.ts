@@ -153,6 +153,10 @@ const anyAction = fc.oneof(
   action(1, fc.tuple(anyQueue, anySettings), (leader, [queue, changes]) => {
     leader.propose({ type: 'setQueue', queue, settings: { ...NO_QUEUE_SETTINGS, ...changes }, ifRevision: undefined });
   }),
+  action(1, anySettings, (leader, { weight: _weight, fair: _fair, ...numbers }) => {
+    const settings = { queues: QUEUES, maxRunning: 0, maxRunningPerKey: 0, ...numbers };
+    leader.propose({ type: 'setLimit', name: 'customer', settings });
+  }),
   action(1, fc.tuple(anyQueue, fc.constantFrom(true, false, false)), (leader, [queue, paused]) => {
     leader.propose({ type: 'pauseQueue', queue, paused, reason: '' });
   }),

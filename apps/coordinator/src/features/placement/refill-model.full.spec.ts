@@ -1,6 +1,6 @@
 import { decodeCommand } from '@synod/contracts';
 import { assignmentsOf, createJobsStateMachine } from '@synod/jobs';
-import type { AppliedEntry, Command, CommandEnvelope, JobSpec, QueueSettings } from '@synod/jobs';
+import type { AppliedEntry, Command, CommandEnvelope, JobSpec, LimitSettings, QueueSettings } from '@synod/jobs';
 import { Planner } from '@synod/scheduling';
 import fc from 'fast-check';
 import { expectCoverage } from '@synod/testkit';
@@ -91,13 +91,22 @@ const SETTINGS: Partial<QueueSettings>[] = [
   { weight: 2 },
 ];
 
+const NO_NUMBERS: LimitSettings = { queues: QUEUES, maxRunning: 0, maxRunningPerKey: 0 };
+const CASES: { settings: Partial<QueueSettings>; limit?: Partial<LimitSettings> }[] = [
+  ...SETTINGS.map((settings) => ({ settings })),
+  { settings: {}, limit: { maxRunning: 2, rate: RATE } },
+  { settings: {}, limit: { maxRunningPerKey: 1, ratePerKey: RATE } },
+  { settings: { fair: true }, limit: { maxRunningPerKey: 2 } },
+];
+
 describe('a refill, with other commands in flight', () => {
-  it.each(SETTINGS)('starts the jobs that the planner would have started, in queues with %j', async (settings) => {
+  it.each(CASES)('starts the jobs that the planner would have started, with %j', async ({ settings, limit }) => {
     const seen = { accepted: 0, refused: 0 };
     const property = fc.asyncProperty(fc.array(anyAction, { minLength: 300, maxLength: 300 }), async (actions) => {
       const leader = new ComparingLeader();
       leader.open('w1', { capacity: 3, labels: { zone: 'a' } });
       for (const queue of QUEUES) leader.setQueue(queue, settings);
+      if (limit) leader.receive({ type: 'setLimit', name: 'customer', settings: { ...NO_NUMBERS, ...limit } });
       for (const act of actions) await act(leader);
       leader.machine.checkInvariants();
       seen.accepted += leader.seen.accepted;

@@ -45,6 +45,25 @@ describe('refilling a slot', () => {
     expect(machine.appliedSlot - firstSlot).toBe(jobs);
   });
 
+  it('is refused if an urgent job arrives behind one whose key has no place left in a named limit', async () => {
+    const leader = new RefillingLeader();
+    leader.open('w1', { capacity: 2 });
+    const settings = { queues: ['default', 'other'], maxRunning: 0, maxRunningPerKey: 1 };
+    leader.receive({ type: 'setLimit', name: 'customer', settings });
+    leader.submit(2);
+    await leader.applyAll();
+    leader.submit(1, { limitKey: 'a', priority: 1 });
+    leader.submit(1, { limitKey: 'a', priority: 1, queue: 'other' });
+    leader.submit(1, { limitKey: 'b' });
+    await leader.applyAll();
+    leader.submit(1, { limitKey: 'c', priority: 1, queue: 'other' });
+    leader.receive(leader.takeEnds('w1', 2));
+    await leader.applyAll();
+    const { machine } = leader;
+    const keys = machine.activeAttempts('w1').map(({ jobId }) => machine.job(jobId)?.spec.limitKey);
+    expect(keys).toEqual(['a', 'c']);
+  });
+
   it('one entry refills the slots of several workers and batches, although younger jobs arrive', async () => {
     const leader = await leaderWithBacklog(3);
     leader.open('w2', { capacity: 1 });

@@ -36,6 +36,16 @@ function changeSomeQueue(driver: Driver, dice: Dice): void {
   driver.command({ type: 'setQueue', queue: dice.pick(QUEUES), settings, ifRevision: undefined });
 }
 
+function changeNamedLimit(driver: Driver, dice: Dice): void {
+  const settings = {
+    queues: dice.chance(0.7) ? QUEUES : [dice.pick(QUEUES)],
+    maxRunning: dice.pick([0, 4]),
+    maxRunningPerKey: dice.pick([0, 2]),
+    ...(dice.chance(0.3) && { ratePerKey: RATE }),
+  };
+  driver.command({ type: 'setLimit', name: 'customer', settings });
+}
+
 function someEnds(view: JobsView, dice: Dice): AttemptReport[] {
   return view
     .activeAttempts('w1')
@@ -65,7 +75,7 @@ function plannerInputs(view: JobsView): string {
     lanes: Array.from(view.sharing.lanes(readyClass), (lane) => [lane.turn, ...lane.jobs()]),
     lastServed: view.sharing.usage(readyClass.queue).lastServed,
   }));
-  return JSON.stringify([classes, view.queues(), view.workers(), view.nextDueMs]);
+  return JSON.stringify([classes, view.queues(), view.limits.all(), view.workers(), view.nextDueMs]);
 }
 
 describe('refills on different replicas', () => {
@@ -81,6 +91,7 @@ describe('refills on different replicas', () => {
     for (let step = 0; step < 100; step += 1) {
       driver.nowMs += dice.integer(0, 50);
       if (dice.chance(0.1)) changeSomeQueue(driver, dice);
+      else if (dice.chance(0.03)) changeNamedLimit(driver, dice);
       else if (dice.chance(0.3)) submitSome(driver, dice, 2);
       else driver.command({ type: 'advanceTime' });
 
