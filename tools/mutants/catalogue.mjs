@@ -14,6 +14,7 @@ import { MEMBER_MUTANTS } from './catalogue/members.mjs';
 import { MESSAGE_MUTANTS } from './catalogue/messages.mjs';
 import { IDEMPOTENCY_KEY_MUTANTS } from './catalogue/idempotency-keys.mjs';
 import { RESERVED_KEY_MUTANTS } from './catalogue/reserved-keys.mjs';
+import { NAMED_LIMIT_MUTANTS } from './catalogue/named-limits.mjs';
 import { NAMED_SECRET_MUTANTS } from './catalogue/named-secrets.mjs';
 import { ISOLATION_MUTANTS } from './catalogue/isolation.mjs';
 import { WORKER_HOLD_MUTANTS } from './catalogue/worker-holds.mjs';
@@ -67,6 +68,7 @@ export const MUTANTS = Object.freeze([
     ...FAIR_SHARE_MUTANTS,
     ...FEATURE_LEVEL_MUTANTS,
     ...KEY_SETTINGS_MUTANTS,
+    ...NAMED_LIMIT_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
     ...QUEUE_CAP_MUTANTS,
     ...BACKLOG_BUDGET_MUTANTS,

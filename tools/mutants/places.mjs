@@ -17,11 +17,13 @@ export const STOPPED_HANDLERS = Object.freeze({ kind: 'simulator', world: 'stopp
 export const PREFETCH = Object.freeze({ kind: 'simulator', world: 'prefetch', share: 0.02 });
 export const WRITES = Object.freeze({ kind: 'simulator', world: 'writes', share: 0.05 });
 export const KEY_SETTINGS = Object.freeze({ kind: 'simulator', world: 'key-settings', share: 0.02 });
+export const NAMED_LIMITS = Object.freeze({ kind: 'simulator', world: 'named-limits', share: 0.02 });
 export const ALL_FEATURES = Object.freeze({ kind: 'simulator', world: 'all-features', share: 0.02 });
 export const FUZZER = Object.freeze({ kind: 'simulator', world: 'fuzzer', share: 0.2 });
 export const PIPELINE_FUZZER = Object.freeze({ kind: 'simulator', world: 'pipeline-fuzzer', share: 0.2 });
 export const APPROVAL_FUZZER = Object.freeze({ kind: 'simulator', world: 'approval-fuzzer', share: 0.1 });
 export const UNIQUE_KEY_FUZZER = Object.freeze({ kind: 'simulator', world: 'unique-key-fuzzer', share: 0.1 });
+export const NAMED_LIMIT_FUZZER = Object.freeze({ kind: 'simulator', world: 'named-limit-fuzzer', share: 0.1 });
 export const PAST_TIME_FUZZER = Object.freeze({ kind: 'simulator', world: 'past-time-fuzzer', share: 0.1 });
 
 /** Simulations without faults: links and clocks are perfect, and only externally visible behaviour is checked. */

@@ -4,6 +4,7 @@ import { mixedWorld } from './mixed-world.js';
 import { allFeaturesWorld } from './scheduler/all-features/all-features-world.js';
 import { durableStepsWorld } from './scheduler/durable/durable-steps-world.js';
 import { racesWorld } from './scheduler/durable/races/races-world.js';
+import { namedLimitsWorld } from './scheduler/named-limits/named-limits-world.js';
 import { parametersWorld } from './scheduler/parameters-world.js';
 import { prefetchWorld } from './scheduler/prefetch/prefetch-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
@@ -39,6 +40,7 @@ export const WORLDS: readonly World[] = [
   largeJobsWorld(),
   keyLimitsWorld(),
   keySettingsWorld(),
+  namedLimitsWorld(),
   turnsWorld(),
   durableStepsWorld(),
   racesWorld(),

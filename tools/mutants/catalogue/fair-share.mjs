@@ -90,14 +90,14 @@ export const FAIR_SHARE_MUTANTS = [
     id: 'p22-key-rate-not-charged',
     title: 'an assignment takes no token from its key',
     quietBecause: 'no job has a key',
-    edits: [edit(queues('queue-table.ts'), 'if (limitKey !== undefined) entry.rates?.take(limitKey, timeMs);', '')],
+    edits: [edit(queues('setup-table.ts'), 'if (limitKey !== undefined) rates?.take(limitKey, timeMs);', '')],
     ...RATES,
   }),
   mutant({
     id: 'p22-key-token-wakes-nothing',
     title: 'jobs stay blocked after their key has gained a token',
     quietBecause: 'no key uses up its tokens',
-    edits: [edit(queues('queue-table.ts'), 'keys?.settle(bucket.key);', '')],
+    edits: [edit('libs/jobs/src/state-machine/fire-timers.ts', 'limiter?.settleKey(bucket.key);', '')],
     ...RATES,
   }),
   mutant({

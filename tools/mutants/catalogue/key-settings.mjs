@@ -47,7 +47,7 @@ export const KEY_SETTINGS_MUTANTS = [
   keyMutant(
     'paused-key-has-room',
     'the jobs of a paused key are assigned',
-    edit(queues('key-groups.ts'), 'if (isKeyPaused(this.setup.settingsOfKey(key))) return 0;', ''),
+    edit(queues('limiter.ts'), 'if (isKeyPaused(setup.settingsOfKey(key))) return 0;', ''),
   ),
   keyMutant(
     'paused-key-stops-queue',
@@ -62,7 +62,7 @@ export const KEY_SETTINGS_MUTANTS = [
   keyMutant(
     'key-change-moves-no-jobs',
     "a change to a key's settings takes effect only when one of its jobs next changes",
-    edit(queues('key-setup-table.ts'), 'keys?.settle(key);', ''),
+    edit(queues('key-setup-table.ts'), 'return limiter.settleKey(key);', 'return 0;'),
   ),
   keyMutant(
     'key-pause-without-timer',

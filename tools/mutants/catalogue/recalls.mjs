@@ -44,7 +44,25 @@ export const RECALL_MUTANTS = [
     'pause-recalls-nothing',
     'a prefetched job starts after its queue was paused',
     UNDISTURBED,
-    edit(RECALLS, " || state.queues.block(queue, state.timeMs) === 'queuePaused'", ''),
+    edit(RECALLS, ' || isPauseBlock(state.queues.block(queue, state.timeMs))', ''),
+  ),
+  recallMutant(
+    'key-pause-recalls-nothing',
+    'a prefetched job starts after its key was paused in a named limit',
+    UNDISTURBED,
+    edit(RECALLS, " || command.type === 'pauseLimitKey'", ''),
+  ),
+  recallMutant(
+    'own-key-limit-recalls-nothing',
+    'a prefetched job starts after its key has got its own limit in a named limit',
+    UNDISTURBED,
+    edit(RECALLS, "command.type === 'setLimitKey' || ", ''),
+  ),
+  recallMutant(
+    'named-limit-answers-early',
+    'a change of a named limit is answered before the workers have answered its recalls',
+    UNDISTURBED,
+    edit(WAITER, 'if (isLimitCommand(command)) return RECALL_WAIT_MS;', ''),
   ),
   recallMutant(
     'limit-recalls-nothing',

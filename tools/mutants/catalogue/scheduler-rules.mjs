@@ -111,9 +111,9 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'a queue is rarely full, and one extra job goes unnoticed',
     edits: [
       edit(
-        jobs('model/tables/queues/queue-entry.ts'),
-        'Math.max(0, maxRunning - this.running)',
-        'Math.max(0, maxRunning + 1 - this.running)',
+        jobs('model/tables/queues/limiter.ts'),
+        'Math.max(0, maxRunning - running)',
+        'Math.max(0, maxRunning + 1 - running)',
       ),
     ],
     ...LIMITS,
@@ -186,8 +186,8 @@ export const SCHEDULER_RULE_MUTANTS = [
     edits: [
       edit(
         'libs/scheduling/src/planner.ts',
-        'return this.reservations.ofQueue(queue) < view.queueRoom(queue);',
-        'return view.queueRoom(queue) > 0;',
+        'this.reservations.ofQueue(queue) >= view.queueRoom(queue)',
+        'view.queueRoom(queue) === 0',
       ),
     ],
     dies: [tests('libs/scheduling', 'explain.spec')],
@@ -219,11 +219,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     title: 'explain suggests a per-key limit of the old limit plus one, instead of the running jobs plus one',
     quietBecause: 'limits are never lowered below the number of running jobs',
     edits: [
-      edit(
-        'libs/scheduling/src/explain/queue-reasons.ts',
-        '${queueAndFlag} ${active + 1}',
-        '${queueAndFlag} ${limit + 1}',
-      ),
+      edit('libs/scheduling/src/explain/queue-reasons.ts', '${flags} ${running + 1}', '${flags} ${maxRunning + 1}'),
     ],
     dies: [tests('libs/scheduling', 'explain.spec')],
     quiet: [testsNamed('libs/scheduling', 'run keyFull: names', 'explain.spec')],
@@ -235,7 +231,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     edits: [
       edit(
         'libs/scheduling/src/explain/order-reasons.ts',
-        'isAlone || before >= queueRoom(view, job.spec.queue, true)',
+        'isAlone || before >= queueRoom(view, job.spec.queue)',
         'isAlone',
       ),
     ],

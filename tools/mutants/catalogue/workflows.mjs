@@ -181,7 +181,7 @@ export const WORKFLOW_MUTANTS = [
     quietBecause: 'one job is planned at a time',
     edits: [
       edit(jobs('features/jobs/assign-jobs.ts'), ', worker.held)', ')'),
-      edit('libs/scheduling/src/planner.ts', 'add(proposed, queue, resources)', 'add(proposed, queue)'),
+      edit('libs/scheduling/src/planner.ts', 'add(proposed, queue, resources,', 'add(proposed, queue, undefined,'),
     ],
     dies: [WORKFLOWS, UNIT],
     quiet,

@@ -32,6 +32,8 @@ it.each([
   ['approvals', 1],
   ['approvals', 2],
   ['approvals', 3],
+  ['namedLimits', 1],
+  ['namedLimits', 2],
   ['pastTimes', 1],
   ['pastTimes', 2],
   ['uniqueKeys', 1],

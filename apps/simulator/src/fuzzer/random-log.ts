@@ -50,7 +50,7 @@ const FACTORS_BESIDE_PIPELINES: Readonly<Record<string, number>> = {
   fireSchedules: 0.5,
 };
 
-type Subject = 'approvals' | 'pastTimes' | 'uniqueKeys';
+type Subject = 'approvals' | 'namedLimits' | 'pastTimes' | 'uniqueKeys';
 
 /** The only actions of a log about one subject, with their weights. */
 const WEIGHTS_BY_SUBJECT: Readonly<Record<Subject, Readonly<Record<string, number>>>> = {
@@ -62,6 +62,30 @@ const WEIGHTS_BY_SUBJECT: Readonly<Record<Subject, Readonly<Record<string, numbe
     retryNested: 2,
     resendCommand: 1,
     restartTwin: 0.5,
+  },
+  namedLimits: {
+    setLimit: 6,
+    pauseLimit: 0.5,
+    resumeLimit: 2,
+    resetLimit: 0.3,
+    deleteLimit: 0.5,
+    setLimitKey: 2,
+    pauseLimitKey: 1,
+    resumeLimitKey: 1,
+    resetLimitKey: 1,
+    setQueue: 1,
+    submitKeyedJobs: 14,
+    submitKeyedItems: 1,
+    changeJob: 1,
+    openSession: 3,
+    assignJobs: 16,
+    workThroughJobs: 8,
+    reportAttempts: 4,
+    advanceTime: 6,
+    resetTime: 0.5,
+    setFeatureLevel: 2,
+    resendCommand: 1,
+    restartTwin: 2,
   },
   uniqueKeys: {
     submitOrder: 10,

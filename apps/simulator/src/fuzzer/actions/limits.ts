@@ -1,6 +1,6 @@
 import type { Situation } from '../drawing/situation.js';
-import { isPrefetched } from '../drawing/situation.js';
-import { KEYS, SHORT_QUEUE } from '../world.js';
+import { hasRoom, isPrefetched } from '../drawing/situation.js';
+import { KEYS, QUEUES, SHORT_QUEUE } from '../world.js';
 import { ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes, Weight } from './action-type.js';
 
@@ -16,7 +16,16 @@ function someKey({ dice }: Situation) {
   return { limitKey: dice.pick(KEYS) };
 }
 
-/** The requests for named limits, and for their single limit keys. */
+function someKeyedJobs({ dice }: Situation) {
+  const someJob = () => ({ exec: { command: 'true' }, queue: dice.pick(QUEUES), limitKey: dice.pick(KEYS) });
+  return { specs: dice.list(1, 2, someJob) };
+}
+
+function weightOfKeyedJobs(situation: Situation): number {
+  return hasRoom(situation) && situation.view.limits.isInUse() ? 3 : 0;
+}
+
+/** The requests for named limits, for their single limit keys, and for jobs that they affect. */
 export const LIMIT_ACTIONS: ActionTypes = {
   setLimit: rpcAction('setLimit', ({ dice }) => dice.habit('named limits', [0.02, 1, 2])),
   pauseLimit: rpcAction('pauseLimit', ifAnyLimit(0.4)),
@@ -27,6 +36,7 @@ export const LIMIT_ACTIONS: ActionTypes = {
   pauseLimitKey: rpcAction('pauseLimitKey', ifAnyLimit(1.5), someKey),
   resumeLimitKey: rpcAction('resumeLimitKey', ifAnyLimit(1), someKey),
   resetLimitKey: rpcAction('resetLimitKey', ifAnyLimit(1), someKey),
+  submitKeyedJobs: rpcAction('submitJobs', weightOfKeyedJobs, someKeyedJobs),
 
   // A limit without numbers leaves prefetching on, until one of its keys is paused or limited.
   setLimitWithoutNumbers: rpcAction('setLimit', ifAnyJob(isPrefetched, 2), () => ({

@@ -23,6 +23,7 @@ import { ApprovalsModel } from '../checks/approvals.js';
 import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
 import { IdempotencyKeysModel } from '../checks/idempotency-keys.js';
 import { handlerJobChanges } from '../checks/job-changes.js';
+import { NamedLimitsModel } from '../checks/named-limits.js';
 import { ReservedKeysModel } from '../checks/reserved-keys.js';
 import { WritesModel } from '../checks/writes.js';
 import { raceSituationsOf } from '../coverage/race-situations.js';
@@ -91,6 +92,7 @@ export class Cluster {
   private readonly released: ReleasedReplica | undefined;
   private readonly usedDays: UsedDaysChecker;
   private readonly reservedKeys = new ReservedKeysModel((jobId) => this.findJob(jobId));
+  private readonly namedLimits = new NamedLimitsModel((jobId) => this.findJob(jobId));
   private readonly approvals: ApprovalsModel;
   private readonly idempotencyKeys: IdempotencyKeysModel;
   private readonly writesModel = new WritesModel();
@@ -259,6 +261,7 @@ export class Cluster {
     this.history.applied(applied, machine);
     this.reservedKeys.check({ commands, isResent, applied }, commandEnds);
     this.idempotencyKeys.check({ commands, isResent, applied }, commandEnds, levelBefore);
+    this.namedLimits.check({ commands, isResent, applied }, commandEnds);
     this.writesModel.check({ commands, isResent, applied });
     this.approvals.checkSignals({ commands, isResent, applied }, levelBefore);
     this.check?.({

@@ -9,6 +9,7 @@ import { NOTIFICATIONS, QUEUES, SCHEDULES, WORKDAY_SETS } from './scene.js';
 import type { Action, Scene } from './scene.js';
 
 const AMPLE_BUDGET_BYTES = 2 ** 28;
+const NAMED_LIMIT = 'customers';
 
 export const uploadBundle: Action = async ({ api, random, bundles }) => {
   const uploaded = await api.call('UploadBundle', { archive: archiveOf(`version ${random.integer(1, 3)}`) });
@@ -78,6 +79,19 @@ const holdKey: Action = async ({ api, random, wait }) => {
   await api.call('ResetQueueKey', key);
 };
 
+const useNamedLimit: Action = async ({ api, random, wait }) => {
+  const name = NAMED_LIMIT;
+  const key = { name, limitKey: `customer-${random.integer(1, 2)}` };
+  await api.call('SetLimit', { name, settings: { queues: [...QUEUES], maxRunningPerKey: 2 } });
+  await api.call('SetLimitKey', { ...key, limits: { maxRunning: 1 } });
+  await api.call('PauseLimitKey', { ...key, forMs: 2_000 });
+  await api.call('PauseLimit', { name, forMs: 200 });
+  await wait(random.between(200, 2_000));
+  await api.call('ResetLimitKey', key);
+  await api.call('ResetLimit', { name });
+  await api.call('DeleteLimit', { name, force: true });
+};
+
 /** Lowers the backlog's budget, and fills it with delayed jobs that have large inputs. */
 const exhaustBudget: Action = async (scene) => {
   const { api, wait } = scene;
@@ -106,6 +120,7 @@ export const OPERATOR_ACTIONS: readonly Action[] = [
   drainWorker,
   pauseQueue,
   holdKey,
+  useNamedLimit,
   exhaustBudget,
   registerNode,
   setNotification,
@@ -125,6 +140,7 @@ export async function cleanUp({ api, workerIds }: Scene): Promise<void> {
     ...workerIds.map((workerId) =>
       api.call('SetWorkerScheduling', { workerId, scheduling: 'WORKER_SCHEDULING_ACTIVE' }),
     ),
+    api.call('DeleteLimit', { name: NAMED_LIMIT, force: true }),
     api.call('SetBacklogBudget', { budgetBytes: AMPLE_BUDGET_BYTES }),
   ]);
 }

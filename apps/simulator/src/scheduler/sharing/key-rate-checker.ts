@@ -23,7 +23,7 @@ export class KeyRateChecker {
     }
   }
 
-  started(key: string, { earliestMs, timeMs, reigns }: LearnedEntry): void {
+  started(key: string, { earliestMs, timeMs, reigns }: Pick<LearnedEntry, 'earliestMs' | 'timeMs' | 'reigns'>): void {
     const { burst, tokens, perMs } = this.rate;
     const starts = this.starts.get(key) ?? [];
     this.starts.set(key, starts);

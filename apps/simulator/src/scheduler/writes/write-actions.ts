@@ -110,6 +110,16 @@ export const DEFINITION_ACTIONS: readonly Action[] = [
   (writer) => writer.write(({ queues }) => queues.resumeKey(KEYED_QUEUE, someName(writer))),
   (writer) => writer.write(({ queues }) => queues.resetKey(KEYED_QUEUE, someName(writer))),
 
+  (writer) => writer.write(({ limits }) => limits.set(someName(writer), { queues: [KEYED_QUEUE], maxRunning: 2 })),
+  (writer) => writer.write(({ limits }) => limits.pause(someName(writer))),
+  (writer) => writer.write(({ limits }) => limits.resume(someName(writer))),
+  (writer) => writer.write(({ limits }) => limits.reset(someName(writer))),
+  (writer) => writer.write(({ limits }) => limits.delete(someName(writer))),
+  (writer) => writer.write(({ limits }) => limits.setKey(someName(writer), 'acme', { maxRunning: 1 })),
+  (writer) => writer.write(({ limits }) => limits.pauseKey(someName(writer), 'acme')),
+  (writer) => writer.write(({ limits }) => limits.resumeKey(someName(writer), 'acme')),
+  (writer) => writer.write(({ limits }) => limits.resetKey(someName(writer), 'acme')),
+
   (writer) => writer.write(({ workdays }) => workdays.set(someName(writer), { weekdays: ['mon'] })),
   (writer) => writer.write(({ workdays }) => workdays.delete(someName(writer))),
 

@@ -190,6 +190,29 @@ describe('the audit', () => {
   });
 });
 
+it('a token changes a named limit only if it covers all of its present and future queues', () => {
+  const { as } = group();
+  const name = 'customer';
+  const over = (...queues: string[]): Command => ({
+    type: 'setLimit',
+    name,
+    settings: { queues, maxRunning: 0, maxRunningPerKey: 1 },
+  });
+  expect(as('red', over('red'))).toMatchObject({ type: 'queueChanged' });
+  expect(as('red', over('blue', 'red'))).toEqual(refused({ code: 'wrongQueue', queue: 'blue' }));
+  as('all', over('blue', 'red'));
+  const commands: Command[] = [
+    over('red'),
+    { type: 'pauseLimit', name, paused: true, reason: '' },
+    { type: 'resetLimit', name },
+    { type: 'deleteLimit', name, force: true },
+    { type: 'setLimitKey', name, limitKey: 'acme', limits: { maxRunning: 9 } },
+    { type: 'pauseLimitKey', name, limitKey: 'acme', paused: true, reason: '' },
+    { type: 'resetLimitKey', name, limitKey: 'acme' },
+  ];
+  for (const command of commands) expect(as('red', command)).toEqual(refused({ code: 'limitNotCovered', name }));
+});
+
 describe('a duplicate', () => {
   it("can't replace a job that uses a queue outside its token", () => {
     const { as } = group();

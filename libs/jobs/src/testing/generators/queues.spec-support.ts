@@ -3,8 +3,17 @@ import type { QueueSettings, RateLimit } from '../../model/records/queues/queue.
 import { QUEUES, seenRevision, someApplyTerms, uses } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
+const LIMIT = 'customer';
+
 export const QUEUE_GENERATORS: Generators<
-  'setQueue' | 'pauseQueue' | 'resetQueue' | 'redriveQueue' | QueueKeyCommand['type']
+  | 'setQueue'
+  | 'pauseQueue'
+  | 'resetQueue'
+  | 'redriveQueue'
+  | QueueKeyCommand['type']
+  | 'setLimit'
+  | 'pauseLimitKey'
+  | 'deleteLimit'
 > = {
   setQueue: (situation) => ({
     type: 'setQueue',
@@ -43,6 +52,29 @@ export const QUEUE_GENERATORS: Generators<
   }),
 
   resetQueueKey: (situation) => ({ type: 'resetQueueKey', ...someKey(situation) }),
+
+  setLimit: (situation) => ({
+    type: 'setLimit',
+    name: LIMIT,
+    settings: {
+      queues: situation.dice.chance(0.6) ? QUEUES.toSorted() : [situation.dice.pick(QUEUES)],
+      maxRunning: situation.dice.pick([0, 3]),
+      maxRunningPerKey: situation.dice.integer(0, 2),
+      ...(situation.dice.chance(0.3) && { rate: someRate(situation) }),
+      ...(situation.dice.chance(0.3) && { ratePerKey: someRate(situation) }),
+    },
+  }),
+
+  pauseLimitKey: (situation) => ({
+    type: 'pauseLimitKey',
+    name: LIMIT,
+    limitKey: someKey(situation).limitKey,
+    paused: situation.dice.chance(0.6),
+    reason: 'nöt now',
+    ...(situation.dice.chance(0.6) && { forMs: 200 }),
+  }),
+
+  deleteLimit: ({ dice }) => ({ type: 'deleteLimit', name: LIMIT, force: dice.chance(0.5) }),
 };
 
 function someKey({ dice }: Situation): { readonly queue: string; readonly limitKey: string } {
