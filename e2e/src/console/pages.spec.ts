@@ -192,6 +192,111 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     expect((await queues.get('rich')).settings).toMatchObject({ ...settings, maxRunningPerKey: 3 });
   });
 
+  describe('a named limit', () => {
+    const limitKey = `../${MARKUP} 北京`;
+    const region = (name: string, tab = page) => tab.getByRole('region', { name, exact: true });
+    const keyRow = (tab = page) => region('Busiest keys', tab).getByRole('row').filter({ hasText: limitKey });
+    const jobIds: string[] = [];
+
+    it('a named limit is created in a form, and counts a key in each of its queues', async () => {
+      await page.goto(`${base}/limits`);
+      await press(page, 'New limit');
+      const fields = { Name: 'customer', Queues: 'mail, hooks idle', 'Jobs at once by key': '1', Starts: '500' };
+      await fill(page.getByRole('dialog'), fields);
+      expect(await pageFlaws(page)).toEqual([]);
+      await confirm(page, 'Save');
+      await see(region('Now'), '1 at once', '500 in 1m');
+      await see(region('Queues'), 'hooks', 'idle', 'mail');
+
+      for (const queue of ['mail', 'hooks', 'hooks']) {
+        jobIds.push((await cluster.client.submit({ ...sh('sleep 3600'), queue, limitKey })).jobId);
+      }
+      await cluster.client.submit({ queue: 'hooks', handler: { handler: 'nobody' } });
+      await see(keyRow(), '1 of 1', 'mail: 1 running, 0 ready', 'At its concurrency limit');
+      await page.getByRole('row', { name: 'Jobs without a key 0 1' }).waitFor();
+      expect(await pageFlaws(page)).toEqual([]);
+      await follow(keyRow(), 'hooks: 0 running, 2 ready');
+      await see(region('Newest first'), limitKey);
+      expect(await region('Newest first').getByRole('checkbox').count()).toBe(2);
+      expect(await pageFlaws(page)).toEqual([]);
+    });
+
+    it("a queue's page pauses a key in the queue's named limit, where the key also gets its own limits", async () => {
+      await page.goto(`${base}/queues/hooks`);
+      await see(keyRow(), 'At its concurrency limit in the limit customer', 'Pause in customer');
+      expect(await keyRow().getByRole('button').count()).toBe(1);
+      await press(keyRow(), 'Pause in customer');
+      await fill(page, { Reason: 'unpaid' });
+      await confirm(page, 'Pause it');
+      await see(keyRow(), 'Paused in the limit customer', 'Resume in customer');
+      expect(await pageFlaws(page)).toEqual([]);
+
+      await follow(keyRow(), 'customer');
+      const configured = region('Keys with a pause or their own limits');
+      await see(configured, 'Paused: unpaid');
+      await press(configured, 'Edit');
+      await fill(page.getByRole('dialog'), { 'Jobs at once': '2' });
+      await confirm(page, 'Save');
+      await see(configured, 'Own limits: 2 at once', '1 of 2');
+      await press(configured, 'Resume');
+      await see(configured, '2 of 2', 'hooks: 1 running, 1 ready');
+    });
+
+    it("a paused named limit shows on its queues' pages, and is only a name for a token of one queue", async () => {
+      await follow(page, 'Limits');
+      await press(page.getByRole('row', { name: /^customer/ }), 'Pause');
+      await fill(page, { Reason: 'migration' });
+      await confirm(page, 'Pause it');
+      expect(await pageFlaws(page)).toEqual([]);
+      await follow(page, 'Queues', 'the pause of the limit customer');
+      await see(page, 'Its limit customer is paused: migration');
+
+      const { token } = await cluster.client.access.createToken({ role: 'operator', queues: ['hooks'] });
+      const other = await Visitor.of(browser);
+      const tab = await other.open(`${base}/limits`, token);
+      await see(tab, 'No named limit to show');
+      await follow(tab, 'Queues', 'a named limit, or no worker available');
+      await see(region('Now', tab), 'customer');
+      await see(keyRow(tab), 'in the limit customer');
+      expect(await tab.getByRole('link', { name: 'customer' }).count()).toBe(0);
+      expect(await keyRow(tab).getByRole('button').count()).toBe(0);
+      await tab.goto(`${base}/limits/customer`);
+      await see(tab.getByRole('alert'), /./);
+      expect(other.faults).toEqual([]);
+      await other.context.close();
+    });
+
+    it("an edited limit is restored from its job file, and deleting it warns of its keys' settings and frees its jobs", async () => {
+      await page.goto(`${base}/limits/customer`);
+      await press(page.locator('.page-header'), 'Edit');
+      await fill(page.getByRole('dialog'), { Queues: 'mail, hooks', 'Jobs at once': '2' });
+      await confirm(page, 'Save');
+      await see(page, 'Paused: migration', '500 in 1m', 'Concurrency');
+      await region('Queues').getByText('idle').waitFor({ state: 'detached' });
+      await submitJobFile(() => cluster.client.limits.reset('customer'));
+      expect(await cluster.client.limits.get('customer')).toMatchObject({
+        paused: true,
+        settings: {
+          queues: ['hooks', 'mail'],
+          maxRunning: 2,
+          maxRunningPerKey: 1,
+          rate: { tokens: 500, perMs: 60_000 },
+        },
+      });
+      await page.reload();
+      await press(page, 'Delete');
+      await see(page.getByRole('dialog'), 'This ends its pause', 'own limits of 1 key');
+      await confirm(page, 'Delete it');
+      await see(page, 'No named limit to show');
+      const last = jobIds.at(-1) ?? '';
+      await until(
+        'the last job running',
+        async () => (await cluster.client.get(last)).state === 'running' || undefined,
+      );
+      await cluster.client.bulk.cancel({ jobIds });
+    });
+  });
+
   it('a finished job is deleted from its page', async () => {
     const { client } = cluster;
     const { jobId } = await client.submit(sh('true'));

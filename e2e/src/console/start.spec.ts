@@ -13,6 +13,8 @@ workdays:
   office: {weekdays: [mon, tue], except: [2026-12-25]}
 queues:
   night: {maxRunning: 2, rate: 10/1s, paused: true}
+limits:
+  shared: {queues: [night, day], maxRunningPerKey: 2, paused: true}
 notifications:
   ops: {to: ['mailto:ops@example.org'], queue: night}
 schedules:
@@ -120,6 +122,11 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await see(region('Submitted'), 'shown only this once');
     expect(await pageFlaws(page)).toEqual([]);
     expect(await cluster.client.queues.get('night')).toMatchObject({ paused: true });
+    expect(await cluster.client.limits.get('shared')).toMatchObject({
+      paused: true,
+      settings: { maxRunningPerKey: 2 },
+    });
+    await region('Submitted').getByRole('link', { name: 'shared' }).waitFor();
     await follow(region('Submitted'), MARKUP);
     await see(page, 'hello ann');
 

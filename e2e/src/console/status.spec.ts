@@ -104,8 +104,7 @@ describeWithChromium('names, counts and alerts in the console (1 coordinator)', 
     await see(configured, MARKUP, 'Paused: unpaid');
 
     await follow(busiest, MARKUP);
-    expect(Object.fromEntries(new URL(page.url()).searchParams)).toEqual({ queue: 'mail', limitKey: MARKUP });
-    await follow(page, /sleep 3600/);
+    await follow(page.getByRole('row').filter({ hasText: 'ready' }), /sleep 3600/);
     await see(region('Why it waits'), `the limit key ${MARKUP} is paused: unpaid`, 'synod queue resume mail --key');
 
     await page.goto(`${base}/queues/mail`);
@@ -125,6 +124,68 @@ describeWithChromium('names, counts and alerts in the console (1 coordinator)', 
     await see(configured, 'customer & 30');
     expect(await configured.getByRole('link').allTextContents()).toEqual(['customer & 30', 'First keys']);
     await see(region('Busiest keys'), MARKUP);
+  });
+
+  it('a search finds a key beyond the twenty busiest, and a key without jobs can be paused', async () => {
+    const { client } = cluster;
+    const invoice = { queue: 'invoices', handler: { handler: 'invoice' } };
+    const busyKeys = Array.from({ length: 40 }, (_, index) => `busy-${index % 20}`);
+    const rareKey = 'Shop / 北京 #1';
+    await client.queues.set('invoices', { maxRunningPerKey: 1 });
+    await client.submitMany([...busyKeys, rareKey].map((limitKey) => ({ ...invoice, limitKey })));
+    await client.submitMany([invoice, invoice, invoice]);
+    await page.goto(`${base}/queues/invoices`);
+    const busiest = region('Busiest keys');
+    await busiest.getByRole('row', { name: 'Jobs without a key 0 3' }).waitFor();
+    expect(await busiest.getByText(rareKey).count()).toBe(0);
+
+    for (const [search, limitKey] of [
+      ['shop / 北', rareKey],
+      ['..', '..'],
+    ] as const) {
+      await fill(page, { 'Find a key': search });
+      await press(busiest.getByRole('row').filter({ hasText: limitKey }), 'Pause');
+      await confirm(page, 'Pause it');
+      expect(await client.queues.getKey('invoices', limitKey)).toMatchObject({ paused: true });
+    }
+    expect(await client.queues.get('invoices')).toMatchObject({ paused: false });
+  });
+
+  it("a key's link lists the jobs, steps and array tasks that its row counts, and no others", async () => {
+    const { client } = cluster;
+    const limitKey = 'a&b / 北京';
+    const job = { queue: 'exports', handler: { handler: 'export' }, limitKey };
+    const plain = await client.submit(job);
+    const steps = [
+      { name: 'first', job },
+      { name: 'second', needs: { first: 'succeeded' }, job },
+    ] as const;
+    const workflow = await client.submit({ workflow: { steps } });
+    const array = await client.submit({ ...job, array: { size: 2 } });
+    const otherIds = await client.submitMany([
+      { ...job, delayMs: 3_600_000 },
+      { ...job, queue: 'imports' },
+      { ...job, limitKey: 'another' },
+    ]);
+    await client.cancel((await client.submit(job)).jobId);
+    await page.goto(`${base}/queues/exports`);
+    const row = region('Busiest keys').getByRole('row', { name: `${limitKey} 0 4` });
+    await row.waitFor();
+    // The queue has no limit for each key and no named limit, so it can't pause a key.
+    expect(await row.getByRole('button').count()).toBe(0);
+    await follow(row, limitKey);
+    const list = region('Newest first');
+    await see(list, limitKey);
+    const counted = [plain.jobId, `${workflow.jobId}.first`, `${array.jobId}.0`, `${array.jobId}.1`];
+    const countedIds = await Promise.all(counted.map(async (name) => (await client.get(name)).jobId));
+    const listedIds = await list.locator('td[data-title=Id]').allInnerTexts();
+    expect(listedIds.map((id) => id.trim()).sort()).toEqual(countedIds);
+
+    await page.goto(`${base}/jobs/${workflow.jobId}.first`);
+    await follow(region('Details'), limitKey);
+    await row.waitFor();
+    expect(await page.getByLabel('Find a key').inputValue()).toBe(limitKey);
+    await client.bulk.cancel({ jobIds: [plain.jobId, workflow.jobId, array.jobId, ...otherIds] });
   });
 
   it('a held worker links to the large job for which it makes room', async () => {

@@ -1,2 +1,2 @@
 // Writes job files from the JSON of the HTTP API. Nothing that this module imports may need Node.
-export { jobFile, queueFile, scheduleFile } from './write/single-files.js';
+export { jobFile, limitFile, queueFile, scheduleFile } from './write/single-files.js';

@@ -1,5 +1,5 @@
 // The parts of this library that run in a browser. The main entry point loads gRPC, which needs Node.
-export { readJobSpec, readQueueSettings, readScheduleSpec } from './generated/convert.js';
+export { readJobSpec, readLimitSettings, readQueueSettings, readScheduleSpec } from './generated/convert.js';
 export { ENUM_NAMES } from './generated/words.js';
 export { messageShape } from './schema.js';
 export type { FieldShape } from './schema.js';

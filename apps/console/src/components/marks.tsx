@@ -1,3 +1,4 @@
+import { Fragment, type ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Job } from '../api/types.js';
@@ -54,7 +55,26 @@ export function Meter({ used, of }: { used: number; of: number }) {
   );
 }
 
-export function LinkTo({ section, id }: { section: 'jobs' | 'schedules' | 'queues'; id: string }) {
+/** Shows a count, as a meter if it has a limit other than 0. */
+export function Usage({ used, limit }: { used: number; limit: number | undefined }) {
+  return limit ? <Meter used={used} of={limit} /> : <>{number(used)}</>;
+}
+
+/** Renders each item, with commas between them. */
+export function Separated({ items, children }: { items: readonly string[]; children: (item: string) => Children }) {
+  return (
+    <>
+      {items.map((item, index) => (
+        <Fragment key={item}>
+          {index > 0 && ', '}
+          {children(item)}
+        </Fragment>
+      ))}
+    </>
+  );
+}
+
+export function LinkTo({ section, id }: { section: 'jobs' | 'schedules' | 'queues' | 'limits'; id: string }) {
   return (
     <a class={section === 'jobs' ? 'mono' : undefined} href={withBase(path`/${section}/${id}`)}>
       {id}

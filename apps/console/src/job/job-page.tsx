@@ -1,4 +1,4 @@
-import { path } from '../api/paths.js';
+import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Explanation, Job } from '../api/types.js';
 import { signalWaitsOf, WaitingJob, WaitingSteps } from '../approvals/waiting-steps.js';
@@ -188,6 +188,7 @@ function needsTaskLine(job: Job): boolean {
 
 function Origin({ job }: { job: Job }) {
   const { spec } = job;
+  const queue = spec?.queue || 'default';
   const parent = useParent(job);
   const failed = spec?.labels['synod.failed-job'];
   return (
@@ -228,7 +229,11 @@ function Origin({ job }: { job: Job }) {
             .map(([name, isPatched]) => `${name}=${isPatched}`)
             .join(', '),
           'Clean-up timeout': Number(spec?.cleanUpTimeoutMs) > 0 && exactly(Number(spec?.cleanUpTimeoutMs)),
-          Queue: <LinkTo section="queues" id={spec?.queue || 'default'} />,
+          Queue: <LinkTo section="queues" id={queue} />,
+          'Limit key': spec?.limitKey && (
+            <a href={withBase(withQuery(path`/queues/${queue}`, { findKey: spec.limitKey }))}>{spec.limitKey}</a>
+          ),
+          'Limit key from': spec?.limitKeyFrom,
           Priority: spec?.priority,
           Labels: pairs(spec?.labels),
           'Needs workers': pairs(spec?.workerLabels),
@@ -237,8 +242,6 @@ function Origin({ job }: { job: Job }) {
             .map(([name, amount]) => `${name}=${name === 'memory' ? size(amount) : amount}`)
             .join(', '),
           'Placement key': spec?.placementKey,
-          'Limit key': spec?.limitKey,
-          'Limit key from': spec?.limitKeyFrom,
           'Unique key': spec?.uniqueKey,
           Alias: spec?.alias,
           'Unique for': Number(spec?.uniqueForMs) > 0 && `${exactly(Number(spec?.uniqueForMs))} after its end`,

@@ -9,15 +9,27 @@ import { RanFor } from '../components/ran-for.js';
 import { NotKeptNote } from '../components/not-kept.js';
 import { Table, type Column } from '../components/table.js';
 import { suspensionOf } from '../journal/entries.js';
+import { jobsOfKey } from '../keys/key-jobs.js';
 import { givenName, jobDetails, jobName, jobTitle } from '../text/job-title.js';
 import { allowedFailuresOf, outdatedOf, taskOf } from '../text/jobs.js';
 import { dayOf, shortClockOf, timeOf } from '../text/times.js';
 import { counted, number } from '../text/format.js';
 import { childNoun } from '../workflow/definition-steps.js';
 
+const KEY: Column<Job> = {
+  title: 'Key',
+  cell: ({ spec }) =>
+    spec?.limitKey && (
+      <a class="name" title={spec.limitKey} href={withBase(jobsOfKey(spec.limitKey))}>
+        {spec.limitKey}
+      </a>
+    ),
+};
+
 const COLUMNS: readonly Column<Job>[] = [
   { title: 'State', variant: 'bare', cell: (job) => <JobBadges job={job} /> },
   { title: 'Queue', variant: 'extra', cell: ({ spec }) => <span class="name">{spec?.queue || 'default'}</span> },
+  KEY,
   {
     title: 'Schedule',
     variant: 'extra',
@@ -72,13 +84,14 @@ export function JobTable({ jobs, empty, selection }: Props) {
       </div>
     </div>
   );
+  const hasKeys = jobs.some(({ spec }) => spec?.limitKey);
   return (
     <Table
       label="Jobs"
       rows={jobs}
       keyOf={({ jobId }) => jobId}
       empty={empty}
-      columns={[{ title: 'Job', variant: 'lead wide', cell }, ...COLUMNS]}
+      columns={[{ title: 'Job', variant: 'lead wide', cell }, ...COLUMNS.filter((column) => column !== KEY || hasKeys)]}
     />
   );
 }

@@ -1,60 +1,58 @@
-import { path } from '../api/paths.js';
-import { Problem } from '../api/problem.js';
-import { read } from '../api/requests.js';
-import type { Queue } from '../api/types.js';
+import type { Limit, Queue } from '../api/types.js';
 import { NewestJobs } from '../jobs/job-table.js';
-import { useLive } from '../live/use-live.js';
+import { KeyCards } from '../keys/key-cards.js';
+import { LimitName } from '../limits/limit-name.js';
+import { rateText, totalRateText } from '../limits/limit-text.js';
+import { PauseBadge } from '../limits/pause-badge.js';
+import { isPaused, pauseText } from '../limits/pause.js';
+import { limitsAround, scopeOfQueue } from '../limits/scope.js';
+import { useLimits } from '../limits/use-limits.js';
 import { Rates, useStats } from '../overview/rates.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
-import { Badge } from '../components/marks.js';
+import { LinkTo, Separated } from '../components/marks.js';
 import { POLICIES } from '../placement/policies.js';
 import { parameter } from '../shell/router.js';
 import { exactly, roughly } from '../text/durations.js';
 import { number } from '../text/format.js';
-import { isPaused, pauseText } from './pause.js';
+import { useQueue } from './load-queues.js';
 import { QueueActions } from './queue-actions.js';
 import { QueueExplanationCard } from './queue-explanation.js';
-import { QueueKeys } from './queue-keys.js';
 import { Share } from './share.js';
 
 export function QueuePage({ name }: { name: string }) {
-  const live = useLive(`queue ${name}`, ['queues', 'jobs'], { idleMs: 10_000, load: (stop) => loadQueue(name, stop) });
+  const live = useQueue(name);
   const stats = useStats(name);
   const queue = live.data;
+  const limits = useLimits(Boolean(queue?.limits.length)).data?.limits ?? [];
+  const pausedLimits = queue ? limitsAround(scopeOfQueue(queue), limits).filter(isPaused) : [];
   return (
     <Page
       title={name}
       crumbs={[{ label: 'Queues', to: '/queues' }]}
-      badge={queue && <Badge word={isPaused(queue) ? 'paused' : 'active'} />}
+      badge={queue && <PauseBadge pause={queue} />}
       actions={queue && <QueueActions queue={queue} />}
     >
       {queue && isPaused(queue) && <p class="note warn">{pauseText(queue)}</p>}
+      {pausedLimits.map((limit) => (
+        <p key={limit.name} class="note warn">
+          Its limit <LinkTo section="limits" id={limit.name} /> {pauseText(limit, 'is paused')}
+        </p>
+      ))}
       <div class="columns even">
         <Card title="Now">
-          <Loaded from={live}>{(it) => <Standing {...it} />}</Loaded>
+          <Loaded from={live}>{(it) => <Standing queue={it} limits={limits} />}</Loaded>
         </Card>
         <Rates stats={stats} />
       </div>
-      {queue && <QueueExplanationCard queue={queue} />}
-      {queue && <QueueKeys queue={queue} />}
+      {queue && <QueueExplanationCard queue={queue} limits={limits} />}
+      {queue && <KeyCards scope={scopeOfQueue(queue)} limits={limits} />}
       <NewestJobs filter={{ queue: name, childJobs: parameter('childJobs') }} />
     </Page>
   );
 }
 
-/** Loads a queue. Queues don't have to be created first, so an unknown queue is shown as empty and unlimited. */
-async function loadQueue(queue: string, stop: AbortSignal): Promise<Queue> {
-  try {
-    return await read<Queue>(path`/v1/queues/${queue}`, stop);
-  } catch (error) {
-    if (!(error instanceof Problem) || error.status !== 404) throw error;
-    const counts = { waiting: 0, ready: 0, running: 0, deadLetters: 0, waitingForKey: 0, readyByPriority: {} };
-    return { queue, settings: undefined, paused: false, pauseReason: '', revision: '0', ...counts };
-  }
-}
-
-function Standing({ settings, ...it }: Queue) {
-  const rate = settings?.rate ?? settings?.defaultRate;
+function Standing({ queue: it, limits }: { queue: Queue; limits: readonly Limit[] }) {
+  const { settings } = it;
   const keyRate = settings?.ratePerKey;
   return (
     <>
@@ -69,16 +67,17 @@ function Standing({ settings, ...it }: Queue) {
       />
       <Facts
         of={{
-          Share: it.share !== undefined && <Share {...it} settings={settings} />,
+          Share: it.share !== undefined && <Share {...it} />,
           'Oldest ready': it.oldestReadyMs && roughly(it.oldestReadyMs),
           Concurrency: settings?.maxRunning || 'no limit',
           'Limit per key': settings?.maxRunningPerKey
             ? `${settings.maxRunningPerKey} at once; ${number(it.waitingForKey)} wait for their key`
             : 'no limit',
-          Rate: rate
-            ? `${number(rate.tokens)} in ${exactly(rate.perMs)}; ${number(it.tokens ?? 0)} may start now`
-            : 'no limit',
-          'Rate per key': keyRate && `${number(keyRate.tokens)} in ${exactly(keyRate.perMs)}`,
+          Rate: totalRateText(settings?.rate ?? settings?.defaultRate, it.tokens),
+          'Rate per key': keyRate && rateText(keyRate),
+          'Named limits': it.limits.length > 0 && (
+            <Separated items={it.limits}>{(name) => <LimitName name={name} limits={limits} />}</Separated>
+          ),
           'Order of keys': settings?.fair && 'they take turns',
           'Priority cap': settings?.maxPriority?.toString(),
           'Keep succeeded': settings?.keepSucceededMs && exactly(settings.keepSucceededMs),

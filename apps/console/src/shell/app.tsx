@@ -11,6 +11,8 @@ import { isDown } from '../cluster/health.js';
 import { HealthSummary } from '../cluster/health-summary.js';
 import { JobPage } from '../job/job-page.js';
 import { JobsPage } from '../jobs/jobs-page.js';
+import { LimitPage } from '../limits/limit-page.js';
+import { LimitsPage } from '../limits/limits-page.js';
 import { useLive, type Live } from '../live/use-live.js';
 import { OverviewPage } from '../overview/overview-page.js';
 import { closeDialog, OpenDialog } from '../components/dialog.js';
@@ -85,6 +87,8 @@ function Route({ pathname, cluster }: RouteProps) {
       return <ApprovalsPage />;
     case 'queues':
       return id ? <QueuePage name={id} /> : <QueuesPage />;
+    case 'limits':
+      return id ? <LimitPage name={id} /> : <LimitsPage />;
     case 'workers':
       return <WorkersPage cluster={cluster} />;
     case 'cluster':

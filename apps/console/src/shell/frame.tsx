@@ -17,6 +17,7 @@ const SECTIONS = {
   Schedules: 'schedules',
   Approvals: 'approvals',
   Queues: 'queues',
+  Limits: 'limits',
   Workers: 'workers',
   Cluster: 'cluster',
   Placement: 'placement',

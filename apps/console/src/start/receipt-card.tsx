@@ -10,7 +10,13 @@ import type { Receipt } from './submit-file.js';
 
 const MAX_SHOWN_JOBS = 20;
 
-const KINDS = { schedules: 'schedule', queues: 'queue', notifications: 'notification', workdays: 'workdays' };
+const KINDS = {
+  schedules: 'schedule',
+  queues: 'queue',
+  limits: 'limit',
+  notifications: 'notification',
+  workdays: 'workdays',
+};
 
 /** Lists what submitting a job file has saved and started. */
 export function ReceiptCard({ receipt, jobs }: { receipt: Receipt; jobs: readonly JobSpec[] }) {
@@ -27,7 +33,7 @@ export function ReceiptCard({ receipt, jobs }: { receipt: Receipt; jobs: readonl
             <span class="badge good">saved</span>
             <div>
               {KINDS[section]}{' '}
-              {section === 'schedules' || section === 'queues' ? <LinkTo section={section} id={name} /> : name}
+              {section === 'notifications' || section === 'workdays' ? name : <LinkTo section={section} id={name} />}
               {key && (
                 <p>
                   Its webhook key is shown only this once: <Copyable text={key} />

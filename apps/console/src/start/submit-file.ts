@@ -8,7 +8,7 @@ type FileDefinition = JobFile['definitions'][number];
 const HOUR_MS = 3_600_000;
 
 export interface SavedDefinition {
-  readonly section: 'schedules' | 'queues' | 'notifications' | 'workdays';
+  readonly section: 'schedules' | 'queues' | 'limits' | 'notifications' | 'workdays';
   readonly name: string;
   /** The key that the cluster generated for the definition's webhooks. It is returned only once. */
   readonly key: string | undefined;
@@ -70,9 +70,10 @@ async function save(entry: FileDefinition): Promise<SavedDefinition> {
 }
 
 function requestFor({ definition, paused }: FileDefinition): { section: SavedDefinition['section']; body: object } {
-  const { schedule, queue, notification, workdays } = definition ?? {};
+  const { schedule, queue, limit, notification, workdays } = definition ?? {};
   if (schedule) return { section: 'schedules', body: { spec: schedule, paused } };
   if (queue) return { section: 'queues', body: { settings: queue } };
+  if (limit) return { section: 'limits', body: { settings: limit } };
   if (notification) return { section: 'notifications', body: { spec: notification } };
   return { section: 'workdays', body: { spec: workdays } };
 }

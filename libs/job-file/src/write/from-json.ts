@@ -1,8 +1,9 @@
-import type { JobSpec, QueueSettings, ScheduleSpec } from '@synod/client';
+import type { JobSpec, LimitSettings, QueueSettings, ScheduleSpec } from '@synod/client';
 import {
   ENUM_NAMES,
   messageShape,
   readJobSpec,
+  readLimitSettings,
   readQueueSettings,
   readScheduleSpec,
   type FieldShape,
@@ -23,6 +24,10 @@ function withTask(job: object | undefined): JobSpec {
 
 export function queueSettingsFromJson(json: object): QueueSettings {
   return readQueueSettings(wireOf('QueueSettings', json));
+}
+
+export function limitSettingsFromJson(json: object): LimitSettings {
+  return readLimitSettings(wireOf('LimitSettings', json));
 }
 
 export function scheduleSpecFromJson(json: object): ScheduleSpec {

@@ -1,10 +1,10 @@
 import { definitionOf } from '../notices/schedule-errors.js';
-import { jobFields, parameterFields, pauseField, queueFields, scheduleFields } from './exported-file.js';
-import { jobFromJson, queueSettingsFromJson, scheduleSpecFromJson } from './from-json.js';
+import { jobFields, limitFields, parameterFields, pauseField, queueFields, scheduleFields } from './exported-file.js';
+import { jobFromJson, limitSettingsFromJson, queueSettingsFromJson, scheduleSpecFromJson } from './from-json.js';
 import { literalKeysField, literalKeysWithoutTimes } from './literal-keys.js';
 import { yamlText } from './yaml-text.js';
 
-// Each function writes one job, schedule or queue, as the HTTP API returns it, as a YAML job file.
+// Each function writes one job, schedule, queue or named limit, as the HTTP API returns it, as a YAML job file.
 
 interface ScheduleJson {
   readonly scheduleId: string;
@@ -16,6 +16,12 @@ interface ScheduleJson {
 
 interface QueueJson {
   readonly queue: string;
+  readonly settings: object | undefined;
+  readonly paused: boolean;
+}
+
+interface LimitJson {
+  readonly name: string;
   readonly settings: object | undefined;
   readonly paused: boolean;
 }
@@ -43,4 +49,9 @@ export function scheduleFile({ scheduleId, spec: json, paused, nextNominalMs }: 
 export function queueFile({ queue, settings, paused }: QueueJson): string {
   const fields = { ...pauseField({ paused }), ...(settings && queueFields(queueSettingsFromJson(settings))) };
   return yamlText({ queues: { [queue]: fields } });
+}
+
+export function limitFile({ name, settings, paused }: LimitJson): string {
+  const fields = { ...pauseField({ paused }), ...(settings && limitFields(limitSettingsFromJson(settings))) };
+  return yamlText({ limits: { [name]: fields } });
 }

@@ -7,7 +7,18 @@ import type { PublicUrl } from './public-url.js';
 // Serves the web console from files next to the program. The files contain no cluster data, so they need no token.
 
 const FOLDER = join(__dirname, 'console');
-const SECTIONS = ['jobs', 'submit', 'approvals', 'schedules', 'queues', 'workers', 'cluster', 'placement', 'sign-in'];
+const SECTIONS = [
+  'jobs',
+  'submit',
+  'approvals',
+  'schedules',
+  'queues',
+  'limits',
+  'workers',
+  'cluster',
+  'placement',
+  'sign-in',
+];
 const ASSET_NAME = /^\w[\w.-]*$/;
 const TYPES: Readonly<Record<string, string>> = {
   '.js': 'text/javascript; charset=utf-8',
