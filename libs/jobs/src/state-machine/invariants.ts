@@ -10,7 +10,7 @@ import { checkLimits } from '../features/limits/limit-invariants.js';
 import { checkQueues, countWithheld } from '../features/queues/queue-invariants.js';
 import { scheduleIdOf } from '../model/records/jobs/job-filter.js';
 import { needsAttention } from '../model/records/jobs/needs-attention.js';
-import { isIndexed } from '../model/tables/jobs/job-index.js';
+import { isIndexed, isUnfinishedQuietTask } from '../model/tables/jobs/job-index.js';
 import { isAssignedFirst } from '../model/storage/ordered-jobs.js';
 import type { JobList } from '../model/storage/job-list.js';
 import { checkSchedules } from '../features/schedules/schedule-invariants.js';
@@ -96,7 +96,7 @@ function checkJobs(state: JobsState): void {
 }
 
 function checkIndex({ jobs }: JobsState): void {
-  const { queues, schedules, workers, uniqueKeys, begun, children, signalWaits, attention } = jobs.index;
+  const { queues, schedules, workers, uniqueKeys, begun, children, quietTasks, signalWaits, attention } = jobs.index;
   const expected = {
     queues: 0,
     schedules: 0,
@@ -104,6 +104,7 @@ function checkIndex({ jobs }: JobsState): void {
     uniqueKeys: 0,
     begun: 0,
     children: 0,
+    quietTasks: 0,
     signalWaits: 0,
     attention: 0,
   };
@@ -111,6 +112,9 @@ function checkIndex({ jobs }: JobsState): void {
     const isChild = job.part !== undefined;
     assert(children.has(job.handle) === isChild, 'J13 child jobs are apart', () => job.jobId);
     expected.children += isChild ? 1 : 0;
+    const isQuiet = isUnfinishedQuietTask(job);
+    assert(quietTasks.has(job.handle) === isQuiet, 'J13 unfinished quiet tasks are apart', () => job.jobId);
+    expected.quietTasks += isQuiet ? 1 : 0;
     const awaitsSignal = job.waitReason === 'signal';
     assert(signalWaits.has(job.handle) === awaitsSignal, 'J13 the waits for signals are apart', () => job.jobId);
     expected.signalWaits += awaitsSignal ? 1 : 0;
@@ -146,6 +150,7 @@ function checkIndex({ jobs }: JobsState): void {
     uniqueKeys: uniqueKeys.size,
     begun: begun.size,
     children: children.size,
+    quietTasks: quietTasks.size,
     signalWaits: signalWaits.size,
     attention: attention.size,
   };

@@ -1,4 +1,5 @@
 import { aWorker } from '../../testing/machine.spec-support.js';
+import type { JobId, JobRecord } from '../../model/records/jobs/job.js';
 import { ChildStates } from '../../model/records/workflows/child-states.js';
 import { anArray, WorkflowDriver, aWorkflowWorker } from './workflows.spec-support.js';
 
@@ -27,6 +28,32 @@ describe('an array', () => {
       cancelled: 999_997,
     });
   });
+
+  it.each([false, true])(
+    'a search for child jobs finds the unfinished tasks of a very large array (oldest first: %s)',
+    (oldestFirst) => {
+      const driver = new WorkflowDriver();
+      const before = driver.submitOne({ queue: 'mail' });
+      const id = driver.submitOne({ ...anArray(1_000_000, 2), queue: 'mail' });
+      const after = driver.submitOne({ queue: 'mail' });
+      for (let count = 0; count < 3; count += 1) driver.submitOne({ queue: 'other' });
+      driver.run(id, 0);
+      driver.assign(driver.part(id, 1), 'w1');
+      const expected = [before, driver.part(id, 1), after, driver.part(id, 2)];
+      // The index of the queue lacks those tasks. Without a queue, the search walks all jobs, which include them.
+      for (const queue of ['mail', '']) {
+        const filter = { states: ['ready', 'assigned'], queue, childJobs: true, oldestFirst } as const;
+        const found: JobRecord[] = [];
+        let cursor: JobId | undefined;
+        do {
+          const page = driver.machine.findJobs(filter, cursor, 3, Infinity);
+          found.push(...page.jobs.filter(({ spec }) => spec.queue === 'mail'));
+          cursor = page.next;
+        } while (cursor !== undefined);
+        expect(found.map(({ jobId }) => jobId)).toEqual(oldestFirst ? expected : [...expected].reverse());
+      }
+    },
+  );
 
   it('keeps to maxRunning, ends the rest at maxFailed, and is retried without what succeeded', () => {
     const driver = new WorkflowDriver();

@@ -1,5 +1,6 @@
 import { matchesFilter, scheduleIdOf } from '../../records/jobs/job-filter.js';
 import { parseJobId } from '../../records/jobs/job-id.js';
+import { FINAL_JOB_STATES } from '../../records/jobs/job.js';
 import type { JobId, JobRecord, JobState } from '../../records/jobs/job.js';
 import type { JobFilter } from '../../records/jobs/job-filter.js';
 import { needsAttention } from '../../records/jobs/needs-attention.js';
@@ -78,6 +79,8 @@ export class JobIndex {
   readonly attention: JobList;
   /** The child jobs of workflows and arrays, including those that are in no other index. */
   readonly children: JobList;
+  /** The unfinished tasks of very large arrays, which the lists by queue, schedule, worker and state lack. */
+  readonly quietTasks: JobList;
 
   constructor(
     private readonly all: JobList,
@@ -92,6 +95,7 @@ export class JobIndex {
     this.signalWaits = new JobList(store.handles);
     this.attention = new JobList(store.handles);
     this.children = new JobList(store.handles);
+    this.quietTasks = new JobList(store.handles);
   }
 
   add(job: JobEntry): void {
@@ -107,6 +111,8 @@ export class JobIndex {
 
   private addToListsById(job: JobEntry): void {
     if (job.part !== undefined) this.children.insert(job.handle);
+    if (isUnfinishedQuietTask(job)) this.quietTasks.insert(job.handle);
+    else if (job.part?.quiet) this.quietTasks.remove(job.handle);
     if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
     if ((job.journal ?? job.overtakenBy) !== undefined) this.updateAttention(job);
     if (!isIndexed(job)) return;
@@ -119,6 +125,7 @@ export class JobIndex {
 
   remove(job: JobEntry): void {
     if (job.part !== undefined) this.children.remove(job.handle);
+    if (job.part?.quiet) this.quietTasks.remove(job.handle);
     if ((job.journal ?? job.overtakenBy) !== undefined) this.attention.remove(job.handle);
     if (!isIndexed(job)) return;
     this.queues.remove(job.terms.queue, job);
@@ -180,7 +187,7 @@ export class JobIndex {
   /** Returns the jobs to scan for this filter that are older than `end`, newest first. */
   private candidates(filter: JobFilter, end: JobOrder | undefined): Iterable<JobHandle> {
     if (filter.uniqueKey !== undefined) return this.uniqueKeys.candidates(filter.uniqueKey, end);
-    return this.shortest(filter).descending(end && keyOfId(end));
+    return this.walk(filter, (list) => list.descending(end && keyOfId(end)));
   }
 
   /** Yields the jobs to scan for this filter that are newer than `after`, oldest first. */
@@ -195,12 +202,22 @@ export class JobIndex {
     const end = this.endOf(filter, undefined, timeResetSlot);
     const handles =
       filter.uniqueKey === undefined
-        ? this.shortest(filter).ascending(keyOfId(first))
+        ? this.walk(filter, (list) => list.ascending(keyOfId(first)))
         : this.uniqueKeys.candidatesFrom(filter.uniqueKey, first);
     for (const handle of handles) {
       if (end !== undefined && !isOlder(this.store.handles.orderOf(handle), end)) return;
       yield handle;
     }
+  }
+
+  /** Walks the shortest list for this filter. A search for child jobs also walks the tasks of very large arrays. */
+  private walk(filter: JobFilter, handlesOf: (list: JobList) => IterableIterator<JobHandle>): Iterable<JobHandle> {
+    const listed = handlesOf(this.shortest(filter));
+    if (!filter.childJobs || this.quietTasks.size === 0) return listed;
+    const { handles } = this.store;
+    const comesFirst = (left: JobHandle, right: JobHandle): boolean =>
+      isOlder(handles.orderOf(left), handles.orderOf(right)) === (filter.oldestFirst === true);
+    return union(listed, handlesOf(this.quietTasks), comesFirst);
   }
 
   /** Returns where an oldest-first search starts, or undefined if all jobs are too old. After a reset of the time, any job may match. */
@@ -247,11 +264,31 @@ export class JobIndex {
 
 /**
  * Whether the job belongs in the indexes. The tasks of very large array jobs (marked `quiet`) are indexed only once
- * they have finished and their record is kept. Until then they are found through their array job. All other jobs are
- * always indexed.
+ * they have finished and their record is kept. Until then they are found through their array job, or by a search for
+ * child jobs. All other jobs are always indexed.
  */
 export function isIndexed(job: JobEntry): boolean {
   return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);
+}
+
+export function isUnfinishedQuietTask({ part, state }: JobEntry): boolean {
+  return part?.quiet === true && !FINAL_JOB_STATES.has(state);
+}
+
+/** Merges two sorted sequences of jobs. A job that is in both is yielded once. */
+function* union(
+  left: Iterator<JobHandle>,
+  right: IterableIterator<JobHandle>,
+  comesFirst: (left: JobHandle, right: JobHandle) => boolean,
+): Iterable<JobHandle> {
+  let next = left.next();
+  for (const handle of right) {
+    for (; !next.done && (next.value === handle || comesFirst(next.value, handle)); next = left.next()) {
+      if (next.value !== handle) yield next.value;
+    }
+    yield handle;
+  }
+  for (; !next.done; next = left.next()) yield next.value;
 }
 
 function hasBegun(state: JobState): boolean {
