@@ -5,6 +5,7 @@ import type { LocalBackupStatus } from './features/backup/backup-manager.js';
 import { addBackupMetrics } from './features/backup/backup-metrics.js';
 import { addJobMetrics } from './features/jobs/job-metrics.js';
 import { plannerMetrics } from './features/placement/placement-metrics.js';
+import { addLimitMetrics } from './features/limits/limit-metrics.js';
 import { addQueueMetrics } from './features/queues/queue-metrics.js';
 import { addWorkerMetrics } from './features/workers/worker-metrics.js';
 import { addKernelMetrics } from './kernel/kernel-metrics.js';
@@ -39,6 +40,7 @@ class Scraped {
     });
     addJobMetrics(metrics, view);
     addQueueMetrics(metrics, view, clock);
+    addLimitMetrics(metrics, view);
     addWorkerMetrics(metrics, view, () => 2);
     addBackupMetrics(metrics, () => this.backups);
   }
@@ -88,6 +90,22 @@ describe('metrics of a coordinator', () => {
       'synod_workers_closed{by="operator"}': 0,
     });
     expect(await scraped.scrape()).not.toHaveProperty(['synod_queue_running_limit_jobs{queue="other"}']);
+  });
+
+  it('a named limit reports its running jobs, and its queues count as paused while it is', async () => {
+    const { state } = scraped;
+    state.apply({ type: 'setFeatureLevel', level: 19 });
+    state.apply({ type: 'openAgentSession', worker: aWorker('w1'), held: [] });
+    const settings = { queues: ['mail', 'webhooks'], maxRunning: 5, maxRunningPerKey: 0 };
+    state.apply({ type: 'setLimit', name: 'customer', settings });
+    for (const jobId of state.submit(1, { queue: 'mail' })) state.assign(jobId, 'w1');
+    state.apply({ type: 'pauseLimit', name: 'customer', paused: true, reason: '' });
+    expect(await scraped.scrape()).toMatchObject({
+      'synod_limit_running_jobs{limit="customer"}': 1,
+      'synod_limit_running_limit_jobs{limit="customer"}': 5,
+      'synod_limit_paused{limit="customer"}': 1,
+      'synod_queue_paused{queue="webhooks"}': 1,
+    });
   });
 
   it('the wait of a queue’s next job is counted from when the job could have run', async () => {
