@@ -4,7 +4,6 @@ import { Planner } from '../planner.js';
 import { aSpec, everyone } from '../planner.spec-support.js';
 import { explainJob } from './explain.js';
 import type { PendingReason } from './pending-reason.js';
-import type { PendingReason } from './pending-reason.js';
 import { Scene } from './scene.spec-support.js';
 
 const RETRY: RetryPolicy = {
@@ -76,6 +75,25 @@ const CASES: readonly Case[] = [
       return scene.submitOne();
     },
     remedies: [/synod queue set default --max-running 2$/],
+  },
+  {
+    codes: ['limitPaused'],
+    arrange: (scene) => {
+      scene.setLimit('customer', { queues: ['default'] });
+      scene.command({ type: 'pauseLimit', name: 'customer', paused: true, reason: '' });
+      return scene.submitOne();
+    },
+    remedies: [/^synod limit resume customer$/],
+  },
+  {
+    codes: ['limitFull', 'limitRateLimited'],
+    arrange: (scene) => {
+      const rate = { tokens: 1, perMs: 60_000, burst: 1 };
+      scene.setLimit('customer', { queues: ['default', 'mail'], maxRunning: 1, rate });
+      scene.submitOne({ queue: 'mail' });
+      return scene.submitOne();
+    },
+    remedies: [/synod limit set customer --max-running 2$/, /synod limit set customer --rate 1\/60000ms\/2$/],
   },
   {
     codes: ['queueFull', 'ahead'],
@@ -273,6 +291,9 @@ const CODES: Readonly<
   queuePaused: true,
   queueFull: true,
   rateLimited: true,
+  limitPaused: true,
+  limitFull: true,
+  limitRateLimited: true,
   keyPaused: true,
   keyFull: true,
   keyRateLimited: true,
