@@ -242,7 +242,7 @@ const INPUTS = {
   JobFilter: { from: 'ListJobsRequest', omit: ['pageToken'] },
   JobOptions: {
     from: 'JobSpec',
-    omit: ['exec', 'handler', 'http', 'workflow', 'wait'],
+    omit: ['exec', 'handler', 'http', 'workflow', 'wait', 'limitKeyInherited'],
     types: { array: 'ArraySpec | number', resources: 'Resources', paramValues: 'ParameterValues' },
   },
   KeepPolicy: {},

@@ -330,6 +330,26 @@ export function testLimitKeys(suite: Suite): void {
       },
     );
 
+    test.each([
+      ['a single job', 0],
+      ['a batch', 2],
+      ['a staged batch', 1_001],
+    ])("the idempotency key of %s ignores a block's limit key, and no other", async (_what, ownKeys) => {
+      use({});
+      const job = { queue: sent.name, handler: { handler: 'native' } };
+      const options = { idempotencyKey: sent.name };
+      const send = (block: string | null, limitKey?: string) =>
+        withLimitKey(block, async () => {
+          if (ownKeys === 0) return [(await client().submit({ ...job, ...(limitKey && { limitKey }) }, options)).jobId];
+          const others = Array.from({ length: ownKeys }, () => ({ ...job, limitKey: limitKey ?? 'own' }));
+          return client().submitMany([...others, job], options);
+        });
+      const jobIds = await send('acme');
+      expect([await send('globex'), await send(null)]).toEqual([jobIds, jobIds]);
+      expect((await client().get(jobIds.at(-1) ?? '')).spec.limitKey).toBe('acme');
+      await expect(send('acme', 'globex')).rejects.toMatchObject({ facts: { reason: 'IDEMPOTENCY_KEY_REUSED' } });
+    });
+
     test("a native worker's option decides for its handlers, unless their client has its own", async () => {
       use({});
       const { addresses } = suite.cluster();

@@ -6,8 +6,7 @@ import { METHODS_WITH_FILTER } from './runner/scenario-run.js';
 import { isFields, readScenarios } from './runner/table.js';
 
 const MESSAGES = ['JobSpec', 'RetryPolicy', 'ArraySpec', 'Step', 'ListJobsRequest', 'JobFilter'];
-/** The libraries set this field themselves. */
-const PAGE_TOKEN = 'pageToken';
+const SET_BY_LIBRARIES = ['pageToken', 'limitKeyInherited'];
 
 function fieldsOf(message: string): string[] {
   return messageShape(message).fields.map(({ name }) => name);
@@ -47,7 +46,9 @@ describe('the scenarios', () => {
   const unsupported = unsupportedInManual();
 
   it.each(MESSAGES)('each field of %s is in a scenario, or the manual lists it as unsupported', (message) => {
-    const untested = fieldsOf(message).filter((name) => name !== PAGE_TOKEN && !covered.has(`${message}.${name}`));
+    const untested = fieldsOf(message).filter(
+      (name) => !SET_BY_LIBRARIES.includes(name) && !covered.has(`${message}.${name}`),
+    );
     expect(untested.filter((name) => !unsupported.includes(name))).toEqual([]);
   });
 

@@ -9,11 +9,11 @@
     - submit: { <<: *job, priority: 0, labels: { y: '2', x: '1', traceparent: other } }
       with: *key
       expect: { jobId: $job, replayed: true }
-    - { submit: { <<: *job, limitKey: acme }, with: *key, expect: { jobId: $job, replayed: true } }
     - submit: { <<: *job, script: [{ note: b }] }
       with: *key
       refused: &reused { code: failedPrecondition, reason: IDEMPOTENCY_KEY_REUSED }
     - { submit: { <<: *job, priority: 1 }, with: *key, refused: *reused }
+    - { submit: { <<: *job, limitKey: acme }, with: *key, refused: *reused }
     - { submitMany: [*job, *job], with: *key, refused: *reused }
     - { send: { script: [], uniqueKey: a }, with: *key, refused: *reused }
     - { list: {}, expect: [$job] }

@@ -357,7 +357,7 @@ export class SynodClient {
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<SubmitResult> {
     const key = keyOf(idempotencyKey, idempotencyKeyLifetimeMs);
-    const request = { spec: specToWire(spec, limitKey), submitter: this.submittedBy, file, ...key };
+    const request = { spec: specToWire(spec, limitKey, idempotencyKey), submitter: this.submittedBy, file, ...key };
     if (spec.workflow !== undefined) {
       // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
       // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.
@@ -407,7 +407,7 @@ export class SynodClient {
   ): Promise<readonly SubmitResult[]> {
     const source = { submitter: this.submittedBy, file };
     const request = {
-      specs: specsToWire(specs, limitKey),
+      specs: specsToWire(specs, limitKey, idempotencyKey),
       ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs),
       ...source,
     };

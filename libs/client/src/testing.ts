@@ -113,7 +113,7 @@ export class TestClient extends SynodClient {
     limitKey: string | undefined,
     options?: SubmitOptions,
   ): Promise<SubmitResult> {
-    return this.store([specToWire(spec, limitKey)], options)[0] as SubmitResult;
+    return this.store((key) => [specToWire(spec, key)], limitKey, options)[0] as SubmitResult;
   }
 
   /** @internal */
@@ -122,7 +122,7 @@ export class TestClient extends SynodClient {
     limitKey: string | undefined,
     options?: SubmitOptions,
   ): Promise<readonly SubmitResult[]> {
-    return this.store(specsToWire(specs, limitKey), options, true);
+    return this.store((key) => specsToWire(specs, key), limitKey, options, true);
   }
 
   /** @internal */
@@ -130,17 +130,29 @@ export class TestClient extends SynodClient {
     return this.jobs.values.sendSpecs('spec' in to ? [to.spec] : [], () => this.jobs.messages.send(to, message));
   }
 
-  private store(specs: WireJobSpecInput[], options: SubmitOptions = {}, isBatch = false): readonly SubmitResult[] {
+  private store(
+    toWire: (defaultLimitKey?: string) => WireJobSpecInput[],
+    limitKey: string | undefined,
+    options: SubmitOptions = {},
+    isBatch = false,
+  ): readonly SubmitResult[] {
+    const specs = toWire(limitKey);
+    const command = this.readSubmission(specs, options, isBatch);
+    // An idempotency key ignores the limit key of a block or a running job.
+    const compared = limitKey === undefined ? command : this.readSubmission(toWire(), options, isBatch);
+    // JSON drops the properties that are undefined, which must not make two submissions differ.
+    const content: unknown = JSON.parse(JSON.stringify(compared.specs.map(clusterRules.withoutTraceContext)));
+    return this.jobs.submit(specs, options.idempotencyKey ?? '', content);
+  }
+
+  private readSubmission(specs: WireJobSpecInput[], options: SubmitOptions, isBatch: boolean) {
     const { SubmitJob, SubmitJobs } = services.JobService.service;
     const key = keyOf(options.idempotencyKey, options.idempotencyKeyLifetimeMs);
-    const command = this.jobs.values.sendSpecs(specs, () =>
+    return this.jobs.values.sendSpecs(specs, () =>
       isBatch
         ? readRequest(SubmitJobs, { specs, ...key }, clusterRules.submitJobsFromWire)
         : readRequest(SubmitJob, { spec: specs[0], ...key }, clusterRules.submitJobFromWire),
     );
-    // JSON drops the properties that are undefined, which must not make two submissions differ.
-    const content: unknown = JSON.parse(JSON.stringify(command.specs.map(clusterRules.withoutSenderContext)));
-    return this.jobs.submit(specs, options.idempotencyKey ?? '', content);
   }
 
   /** Packs and checks the files, but stores nothing. */

@@ -38,7 +38,7 @@ it('the published types have every field of the schema: the compiler names any m
     queueSettings: new Set<Forgotten<types.QueueSettings, ReadQueueSettings>>(),
     retry: new Set<Forgotten<types.RetryPolicy, ReadRetryPolicy>>(),
     schedule: new Set<Exclude<Forgotten<ScheduleSpec, ReadScheduleSpec>, KeyOfAny<ScheduleTiming>>>(),
-    spec: new Set<Forgotten<types.JobSpec, ReadJobSpec>>(),
+    spec: new Set<Exclude<Forgotten<types.JobSpec, ReadJobSpec>, 'limitKeyInherited'>>(),
     worker: new Set<Forgotten<types.Worker, ReadWorker>>(),
   };
   const none: Readonly<Record<keyof typeof forgotten, ReadonlySet<never>>> = forgotten;

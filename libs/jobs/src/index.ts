@@ -517,8 +517,6 @@ export type { SpecsHash } from './model/records/jobs/specs-hash.js';
 export { hasLaterPayload, keepsHandlerInput, submittedSpec } from './model/records/jobs/rounds.js';
 export { dueAtMs, durationMs, runTimesOf, startedAtMs } from './model/records/schedules/run-times.js';
 export type { RunTimes } from './model/records/schedules/run-times.js';
-export { ignoresLimitKeys } from './features/idempotency-keys/submission-hashes.js';
-export { hasLimitKeys, withoutSenderContext } from './model/records/jobs/sender-context.js';
 export { hasTraceContext, isTraceLabel, withoutTraceContext } from './model/records/jobs/trace-context.js';
 export { ITEM_ROOT, PARAMETERS_ROOT } from './model/records/workflows/conditions.js';
 export {

@@ -125,6 +125,14 @@ def test_another_block_does_not_make_a_repeated_idempotency_key_a_conflict() -> 
     assert keys_in(client) == ["acme"]
 
 
+def test_a_jobs_own_limit_key_makes_a_repeated_idempotency_key_a_conflict() -> None:
+    client = TestClient()
+    with synod.limit_key("block"):
+        client.submit(child.with_options(limit_key="acme").job(), idempotency_key="once")
+        with pytest.raises(synod.ConflictError):
+            client.submit(child.with_options(limit_key="globex").job(), idempotency_key="once")
+
+
 @pytest.mark.parametrize("has_middleware", [False, True])
 def test_concurrent_requests_keep_their_own_keys(has_middleware: bool, request: pytest.FixtureRequest) -> None:
     client = AsyncTestClient()

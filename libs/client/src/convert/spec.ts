@@ -8,33 +8,43 @@ import { inputText } from '../values/write-json.js';
 import { checked, fieldsOf, invalid, required, within } from './checks.js';
 import { givenParameters, givenValues } from './parameters.js';
 
+/** The fields for a job that names no limit key. */
+type DefaultKey = Pick<GivenJobSpec, 'limitKey' | 'limitKeyInherited'>;
+
 /**
  * Validates a job spec and converts it to its wire form. The job, its steps and its `onFailure` job get
- * `defaultLimitKey`, unless they name a key or say with `''` that they have none.
+ * `defaultLimitKey`, unless they name a key or say with `''` that they have none. If the caller has given an
+ * `idempotencyKey`, the default key is marked, so that a repeat with another default key still matches.
  * @throws SynodClientError `invalidArgument`
  */
-export function specToWire(spec: JobSpec, defaultLimitKey?: string): WireJobSpecInput {
-  return writeJobSpec(givenSpec(spec, defaultLimitKey));
+export function specToWire(spec: JobSpec, defaultLimitKey?: string, idempotencyKey?: string): WireJobSpecInput {
+  if (defaultLimitKey === undefined) return writeJobSpec(givenSpec(spec));
+  const mark = idempotencyKey ? { limitKeyInherited: true } : undefined;
+  return writeJobSpec(givenSpec(spec, { limitKey: defaultLimitKey, ...mark }));
 }
 
 /**
  * Converts several specs. An error names the invalid spec, as in `specs[3].mode`. Too many specs for one submission are
  * rejected here, before anything is sent.
  */
-export function specsToWire(specs: readonly JobSpec[], defaultLimitKey?: string): WireJobSpecInput[] {
+export function specsToWire(
+  specs: readonly JobSpec[],
+  defaultLimitKey?: string,
+  idempotencyKey?: string,
+): WireJobSpecInput[] {
   if (required(specs, 'specs').length > SUBMIT_MAX_JOBS)
     throw invalid('specs', `has ${specs.length} jobs; at most ${SUBMIT_MAX_JOBS} are allowed: submit them in parts`);
-  return specs.map((spec, index) => within(`specs[${index}]`, () => specToWire(spec, defaultLimitKey)));
+  return specs.map((spec, index) => within(`specs[${index}]`, () => specToWire(spec, defaultLimitKey, idempotencyKey)));
 }
 
 /**
  * Validates a job spec and converts it to the shape of the proto message.
  * @throws SynodClientError `invalidArgument`
  */
-export function givenSpec(spec: JobSpec, defaultLimitKey?: string): GivenJobSpec {
-  const expanded = expandShorthands(fieldsOf('JobSpec', spec, 'spec'), defaultLimitKey);
+export function givenSpec(spec: JobSpec, defaultKey?: DefaultKey): GivenJobSpec {
+  const expanded = expandShorthands(fieldsOf('JobSpec', spec, 'spec'), defaultKey);
   const given: Writable<GivenJobSpec> = checked('JobSpec', expanded);
-  if (defaultLimitKey !== undefined && lacksLimitKey(given)) given.limitKey = defaultLimitKey;
+  if (defaultKey !== undefined && lacksLimitKey(given)) Object.assign(given, defaultKey);
   if (HAS_DEFAULT_DUPLICATE_POLICY in spec && given.uniqueKey === undefined) {
     delete given.onDuplicate;
     delete given.maxDelayMs;
@@ -54,7 +64,7 @@ function lacksLimitKey({ limitKey, limitKeyFrom, workflow, wait }: GivenJobSpec)
   return isUnset(limitKey) && !limitKeyFrom && workflow === undefined && wait === undefined;
 }
 
-function givenWorkflow(task: WorkflowTaskSpec, defaultLimitKey: string | undefined): GivenJobSpec['workflow'] {
+function givenWorkflow(task: WorkflowTaskSpec, defaultKey: DefaultKey | undefined): GivenJobSpec['workflow'] {
   const workflow = fieldsOf('WorkflowTask', task, 'workflow');
   const { steps } = workflow;
   if (!Array.isArray(steps)) throw invalid('workflow.steps', 'must be a list');
@@ -62,7 +72,7 @@ function givenWorkflow(task: WorkflowTaskSpec, defaultLimitKey: string | undefin
     const field = `workflow.steps[${index}]`;
     const step = fieldsOf('Step', listed, field);
     if (step.items?.length === 0) throw invalid(`${field}.items`, 'is empty: leave the step out');
-    return { ...step, job: within(`${field}.job`, () => givenSpec(step.job, defaultLimitKey)) };
+    return { ...step, job: within(`${field}.job`, () => givenSpec(step.job, defaultKey)) };
   });
   return { ...workflow, steps: given };
 }
@@ -71,7 +81,7 @@ function givenWorkflow(task: WorkflowTaskSpec, defaultLimitKey: string | undefin
  * Expands this library's shorthands, such as a `json` payload or the policy that `placementKey` implies. Most specs use
  * no shorthand, and are returned without copying.
  */
-function expandShorthands(spec: JobSpec, defaultLimitKey: string | undefined): GivenJobSpec {
+function expandShorthands(spec: JobSpec, defaultKey: DefaultKey | undefined): GivenJobSpec {
   const { handler, onFailure, placement, placementKey, array, workflow, params, paramValues } = spec;
   const isKeyed = placementKey !== undefined && placement === undefined;
   if (
@@ -82,13 +92,12 @@ function expandShorthands(spec: JobSpec, defaultLimitKey: string | undefined): G
     return spec as GivenJobSpec;
   const given: Writable<GivenJobSpec> = { ...(spec as GivenJobSpec) };
   if (typeof array === 'number') given.array = { size: array };
-  if (workflow !== undefined)
-    given.workflow = givenWorkflow(workflow, spec.limitKey === '' ? undefined : defaultLimitKey);
+  if (workflow !== undefined) given.workflow = givenWorkflow(workflow, spec.limitKey === '' ? undefined : defaultKey);
   if (params !== undefined) given.params = givenParameters(params);
   if (paramValues !== undefined) given.paramValues = givenValues(paramValues, 'paramValues');
   if (isKeyed) given.placement = 'consistentHash';
   if (handler !== undefined) given.handler = withPayload(handler);
-  if (onFailure !== undefined) given.onFailure = within('onFailure', () => givenSpec(onFailure, defaultLimitKey));
+  if (onFailure !== undefined) given.onFailure = within('onFailure', () => givenSpec(onFailure, defaultKey));
   return given;
 }
 

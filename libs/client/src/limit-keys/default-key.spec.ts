@@ -97,6 +97,16 @@ describe('withLimitKey', () => {
     expect([await withLimitKey('globex', send), await send()]).toMatchObject([replayed, replayed]);
   });
 
+  it("doesn't make an idempotency key ignore a job's own limit key", async () => {
+    const client = clientFor();
+    const send = (limitKey: string) =>
+      withLimitKey('block', () =>
+        client.submitMany([child.job(), { ...child.job(), limitKey }], { idempotencyKey: 'once' }),
+      );
+    await send('acme');
+    await expect(send('globex')).rejects.toMatchObject({ facts: { reason: 'IDEMPOTENCY_KEY_REUSED' } });
+  });
+
   it("doesn't reach the handlers that a test client runs inside it", async () => {
     expect(await withLimitKey('request', () => inJob(submit))).toBe(NONE);
   });

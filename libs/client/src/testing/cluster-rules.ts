@@ -27,7 +27,7 @@ import {
   matchesFilter,
   notBeforeMs,
   takesKeyFromItem,
-  withoutSenderContext,
+  withoutTraceContext,
   type ScheduleSpec,
 } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
@@ -60,7 +60,7 @@ export const clusterRules = {
   takesKeyFromItem,
   triggerScheduleFromWire,
   waitReasons,
-  withoutSenderContext,
+  withoutTraceContext,
 };
 
 /** Validates a schedule together with its timing. */

@@ -17,6 +17,7 @@ import type {
 import { jobViews } from '../enums.js';
 import { readFilter, FILTER_VALUE_RULE } from './job-filter.js';
 import { readClearOutput } from './clear-output.js';
+import { ContextFreeHasher } from './inherited-keys.js';
 import { readCorrection } from './payload-correction.js';
 import { readSource } from '../specs/job-source.js';
 import type { GivenSource } from '../specs/job-source.js';
@@ -60,7 +61,9 @@ export function submitJobFromWire(
   const key = readKey(request, violations);
   const source = readSource(request, violations);
   violations.throwIfAny();
-  return { type: 'submitJobs', specs, ...key, ...source };
+  const contextFree = new ContextFreeHasher();
+  contextFree.add(specs[0] as JobSpec, request.spec as WireJobSpec);
+  return { type: 'submitJobs', specs, ...key, ...source, ...contextFree.finish() };
 }
 
 /** A SubmitJobs request, or one message of a SubmitStream call. */
@@ -91,6 +94,7 @@ const INVALID_SUBMISSION_MAX_BYTES = 16 * SUBMIT_MAX_BYTES;
 export class SubmissionReader {
   private readonly violations = new Violations();
   private readonly specs: JobSpec[] = [];
+  private readonly contextFree = new ContextFreeHasher();
   /** The number of job specs received. Specs beyond the limit per submission are counted here, but not parsed. */
   private count = 0;
   /**
@@ -129,6 +133,7 @@ export class SubmissionReader {
       const spec = readJobSpec(wire, prefix, this.violations, this.defaults);
       refuseRunWaits(spec, prefix, this.violations);
       this.take(spec);
+      if (!this.violations.any) this.contextFree.add(spec, wire);
     }
   }
 
@@ -136,7 +141,9 @@ export class SubmissionReader {
   addSame(): void {
     const last = this.specs.at(-1);
     this.count += 1;
-    if (last !== undefined && this.count <= SUBMIT_MAX_JOBS) this.take(last);
+    if (last === undefined || this.count > SUBMIT_MAX_JOBS) return;
+    this.take(last);
+    this.contextFree.addSame();
   }
 
   /**
@@ -186,7 +193,7 @@ export class SubmissionReader {
     const key = readKey(this, violations);
     const source = readSource(this, violations);
     violations.throwIfAny();
-    return { type: 'submitJobs', specs, ...key, ...source };
+    return { type: 'submitJobs', specs, ...key, ...source, ...this.contextFree.finish() };
   }
 }
 

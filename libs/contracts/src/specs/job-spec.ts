@@ -155,6 +155,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     'onFailure',
     'params',
     'paramValues',
+    'limitKeyInherited',
   ],
 );
 

@@ -413,6 +413,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "JobSpec.consumer",
   "JobSpec.keep",
   "JobSpec.limitKeyFrom",
+  "JobSpec.limitKeyInherited",
   "JobSpec.maxDelayMs",
   "JobSpec.onDuplicate",
   "JobSpec.paramValues",

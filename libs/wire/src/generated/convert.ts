@@ -895,6 +895,7 @@ export interface ReadJobSpec {
   readonly onFailure?: ReadJobSpec;
   readonly limitKey?: string;
   readonly limitKeyFrom?: string;
+  readonly limitKeyInherited?: boolean;
   readonly array?: ReadArraySpec;
   readonly broadcast?: boolean;
   readonly resources?: Readonly<Record<string, number>>;
@@ -941,6 +942,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.onFailure) read.onFailure = readJobSpec(wire.onFailure);
   if (wire.limitKey) read.limitKey = wire.limitKey;
   if (wire.limitKeyFrom) read.limitKeyFrom = wire.limitKeyFrom;
+  if (wire.limitKeyInherited) read.limitKeyInherited = wire.limitKeyInherited;
   if (wire.array) read.array = readArraySpec(wire.array);
   if (wire.broadcast) read.broadcast = wire.broadcast;
   if (isFilled(wire.resources)) read.resources = wire.resources;
@@ -3526,6 +3528,7 @@ export interface GivenJobSpec {
   readonly onFailure?: GivenJobSpec | null | undefined;
   readonly limitKey?: string | undefined;
   readonly limitKeyFrom?: string | undefined;
+  readonly limitKeyInherited?: boolean | undefined;
   readonly array?: GivenArraySpec | null | undefined;
   readonly broadcast?: boolean | undefined;
   readonly resources?: Readonly<Record<string, number>> | undefined;
@@ -3571,6 +3574,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     onFailure: given.onFailure && writeJobSpec(given.onFailure),
     limitKey: given.limitKey,
     limitKeyFrom: given.limitKeyFrom,
+    limitKeyInherited: given.limitKeyInherited,
     array: given.array && writeArraySpec(given.array),
     broadcast: given.broadcast,
     resources: given.resources,

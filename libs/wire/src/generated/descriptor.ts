@@ -2696,6 +2696,10 @@ const schema: unknown = {
                   "type": "string",
                   "id": 560
                 },
+                "limitKeyInherited": {
+                  "type": "bool",
+                  "id": 561
+                },
                 "array": {
                   "type": "ArraySpec",
                   "id": 28

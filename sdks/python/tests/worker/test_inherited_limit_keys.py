@@ -1,10 +1,13 @@
 """The keys that jobs inherit in real workers."""
 
 import shutil
+import uuid
 from pathlib import Path
 from unittest.mock import patch
 
 import pytest
+
+import synod
 
 from . import keyed_tasks
 from .harness import HANG_LIMIT, Harness, exit_status, until
@@ -31,6 +34,25 @@ def test_the_workers_flag_decides_unless_a_client_has_its_own_option(
     harness.start("keyed_tasks", *flags)
     assert harness.run(keyed_tasks.sender.with_options(limit_key="acme").job()) == expected
     assert harness.run(keyed_tasks.sender.job()) == [None, None, None]
+
+
+@pytest.mark.parametrize("own_keys", [[], ["own"]], ids=["a single job", "a batch"])
+def test_an_idempotency_key_ignores_only_the_limit_key_of_a_block(harness: Harness, own_keys: list[str]) -> None:
+    name = uuid.uuid4().hex
+    job: synod.models.JobSpec = {"handler": {"handler": name}, "queue": name}
+
+    def send(block: str | None, own_keys: list[str]) -> list[str]:
+        with synod.limit_key(block):
+            if not own_keys:
+                return [harness.client.submit(job, idempotency_key=name)]
+            jobs: list[synod.models.JobSpec] = [job, *({**job, "limit_key": key} for key in own_keys)]
+            return list(harness.client.submit_many(jobs, idempotency_key=name))
+
+    job_ids = send("acme", own_keys)
+    assert send("globex", own_keys) == send(None, own_keys) == job_ids
+    assert [harness.client.get(job_id).spec["limit_key"] for job_id in job_ids] == ["acme", *own_keys]
+    with pytest.raises(synod.ConflictError):
+        send("acme", ["other"])
 
 
 def test_a_call_that_version_0_8_has_recorded_replays_unchanged(harness: Harness) -> None:

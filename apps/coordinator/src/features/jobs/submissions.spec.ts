@@ -54,16 +54,6 @@ describe('a large submission (N=3)', () => {
     expect(Math.max(...node.applied.map(({ events }) => events.length))).toBeLessThanOrEqual(JOBS / 4);
   });
 
-  it('is replayed when it is repeated with other limit keys', async () => {
-    const node = follower();
-    await group.until('level 19', () => node.replication.state.view.featureLevel >= 19);
-    const withKey = (limitKey: string) => ({ ...LARGE, specs: SPECS.map((spec) => ({ ...spec, limitKey })) });
-    await group.outcome('the ids', submit(node, withKey('acme')));
-    for (const repeated of [withKey('globex'), LARGE]) {
-      expect(await group.outcome('the same ids', submit(node, repeated))).toMatchObject({ replayed: true });
-    }
-  });
-
   it('does not block a single job that is submitted later', async () => {
     const node = follower();
     const large = submit(node);

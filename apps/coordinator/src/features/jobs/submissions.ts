@@ -1,16 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
-import {
-  hasLimitKeys,
-  hasTraceContext,
-  aliasedSpecsOf,
-  hasUniqueKey,
-  ignoresLimitKeys,
-  SpecsHasher,
-  withoutSenderContext,
-  withoutTraceContext,
-} from '@synod/jobs';
+import { hasTraceContext, aliasedSpecsOf, hasUniqueKey, SpecsHasher, withoutTraceContext } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs, WriteTry } from '@synod/jobs';
 import { ConcurrencyLimiter, invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -23,7 +14,7 @@ import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 export interface SubmissionsModules extends Pick<RpcContext, 'propose'> {
-  readonly view: Pick<JobsView, 'knowsKey' | 'isStillStaged' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'knowsKey' | 'isStillStaged'>;
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly jobChanges: Pick<JobChanges, 'next'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -139,8 +130,6 @@ export class Submissions {
     const staged = { stagingId, jobCount: specs.length - sliceJobs, ...(await hashInSlices(specs, pacer)) };
     const isTraced = specs.some(hasTraceContext);
     const untraced = isTraced && { untracedHash: await hashInSlices(specs, pacer, withoutTraceContext) };
-    const ignoresKeys = ignoresLimitKeys(view.featureLevel, idempotencyKey) && specs.some(hasLimitKeys);
-    const contextFree = ignoresKeys && { contextFreeHash: await hashInSlices(specs, pacer, withoutSenderContext) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;
     // Write the batches of jobs to the log one at a time. Concurrent writes would be merged into one large log entry.
@@ -152,8 +141,7 @@ export class Submissions {
       untilMs = laterEndMs;
       if (clock.monotonicMs() >= untilMs || (!hasKey && call.cancelled)) throw overloaded();
     }
-    const last = { ...submission, specs: specs.slice(0, sliceJobs), staged, ...untraced, ...contextFree };
-    return this.propose(last, call, untilMs, write);
+    return this.propose({ ...submission, specs: specs.slice(0, sliceJobs), staged, ...untraced }, call, untilMs, write);
   }
 
   /**

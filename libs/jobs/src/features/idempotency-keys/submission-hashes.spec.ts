@@ -47,32 +47,22 @@ describe('a repeated idempotency key', () => {
   });
 });
 
-describe('a repeated idempotency key with other limit keys', () => {
-  it.each<[string, (key: Pick<JobSpec, 'limitKey'>) => JobSpec[]]>([
-    ['a job', (key) => [aSpec(key)]],
-    ['a traced batch', (key) => [aSpec({ limitKey: 'own' }), aSpec({ labels: trace('a'), ...key })]],
-    ['a step', (key) => [aSpec(aWorkflow(aStep('a', {}, { job: aSpec(key) })))]],
-    ['an on-failure job', (key) => [aSpec({ onFailure: aSpec(key) })]],
-  ])('matches with another limit key, and with none, for %s', (_what, specsWith) => {
+describe('a repeated idempotency key with another limit key', () => {
+  const contextFreeHash = { specsHashA: 3, specsHashB: 4 };
+
+  it('is refused if the limit keys are not inherited', () => {
     const driver = new WorkflowDriver();
-    const first = submit(driver, ...specsWith({ limitKey: 'acme' }));
-    expect(first).toMatchObject({ type: 'jobsSubmitted', replayed: false });
-    expect(submit(driver, ...specsWith({ limitKey: 'globex' }))).toEqual({ ...first, replayed: true });
-    expect(submit(driver, ...specsWith({}))).toEqual({ ...first, replayed: true });
-    expect(submit(driver, ...specsWith({ limitKey: 'acme' }).map((spec) => ({ ...spec, priority: 1 })))).toEqual(
-      REUSED,
-    );
+    submit(driver, aSpec({ limitKey: 'acme' }));
+    expect(submit(driver, aSpec({ limitKey: 'globex' }))).toEqual(REUSED);
+    expect(submit(driver, aSpec())).toEqual(REUSED);
   });
 
-  it.each([
-    ['without a limit key', {}],
-    ['with the same limit key', { limitKey: 'acme' }],
-  ])('matches a key that was stored at level 18 %s', (_how, stored) => {
-    const driver = new WorkflowDriver({}, 18);
-    const first = submit(driver, aSpec({ ...stored, labels: trace('a') }));
-    // A log of level 18 must replay as it was decided.
-    expect(submit(driver, aSpec({ limitKey: 'globex' }))).toEqual(REUSED);
-    driver.raiseLevel();
-    expect(submit(driver, aSpec({ limitKey: 'acme', labels: trace('b') }))).toEqual({ ...first, replayed: true });
+  it('matches if the hashes without inherited limit keys are equal', () => {
+    const driver = new WorkflowDriver();
+    const send = (limitKey: string, hash = contextFreeHash) =>
+      driver.command({ type: 'submitJobs', specs: [aSpec({ limitKey })], idempotencyKey: 'k', contextFreeHash: hash });
+    const first = send('acme');
+    expect(send('globex')).toEqual({ ...first, replayed: true });
+    expect(send('acme', { specsHashA: 5, specsHashB: 6 })).toMatchObject({ refusal: { code: 'idempotencyKeyReused' } });
   });
 });

@@ -100,7 +100,7 @@ const submitJobs = record({
   proposedWorker: added(since(13, proposedWorker)),
   /** Set after a recall has got no answer. A prefetched job that the submission duplicates then counts as started. */
   skipsRecall: added(since(17, only(true)), 'skipsRecall'),
-  /** Set with `staged` if the jobs have limit keys. It hashes all jobs without those keys and without trace context. */
+  /** Set if a job has inherited its limit key. It hashes all jobs without such keys and without trace context. */
   contextFreeHash: added(since(19, record({ specsHashA: integer, specsHashB: integer }))),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;

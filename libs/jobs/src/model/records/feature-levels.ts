@@ -563,9 +563,6 @@ export const OPEN_CALLS_LEVEL = 19;
 /** The feature level from which a submission is refused if it would be merged into a job of another handler. */
 export const OTHER_HANDLERS_LEVEL = 19;
 
-/** The feature level from which a repeated idempotency key matches even if the jobs' limit keys differ. */
-export const IGNORED_LIMIT_KEYS_LEVEL = 19;
-
 /** The feature level from which several queues can share a named limit. */
 export const NAMED_LIMITS_LEVEL = 19;
 

@@ -21,6 +21,7 @@ export const JOB_GENERATORS: Generators<
       specs: dice.list(0, 3, () => submittedSpec(situation)),
       idempotencyKey: dice.chance(0.3) ? `key "${dice.integer(0, 4)}" \ud800` : '',
       ...(dice.chance(0.1) && { idempotencyKeyLifetimeMs: 7_200_000 }),
+      ...(uses(situation, 19, 0.1) && { contextFreeHash: { specsHashA: 3, specsHashB: 0 } }),
       ...(uses(situation, 10, 0.05) && { isCopy: true }),
       ...(uses(situation, 17, 0.1) && { skipsRecall: true }),
       ...someSource(situation),
@@ -128,14 +129,7 @@ function completeUpload(situation: Situation, command: SubmitJobs, stagingId: st
   for (const spec of [...specs, ...uploaded]) hasher.add(spec);
   const staged = { stagingId, jobCount: uploaded.length, ...hasher.finish() };
   const untracedHash = { specsHashA: 1, specsHashB: uploaded.length };
-  const contextFreeHash = { specsHashA: 3, specsHashB: uploaded.length };
-  return {
-    ...command,
-    specs,
-    staged,
-    ...(uses(situation, 13, 0.3) && { untracedHash }),
-    ...(uses(situation, 19, 0.3) && { contextFreeHash }),
-  };
+  return { ...command, specs, staged, ...(uses(situation, 13, 0.3) && { untracedHash }) };
 }
 
 /** Picks a job as the history returns it, which is the record with which the job last left the state. */

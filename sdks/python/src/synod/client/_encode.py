@@ -68,24 +68,30 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
     return encoded
 
 
-def encode_job(job: object, default_limit_key: str | None, path: str = "") -> dict[str, Any]:
-    """Encode a job to submit. It gets `default_limit_key` unless it names a key, as do its steps and `on_failure`."""
+def encode_job(
+    job: object, default_limit_key: str | None, path: str = "", *, idempotency_key: str | None = None
+) -> dict[str, Any]:
+    """Encode a job to submit. It gets `default_limit_key` unless it names a key, as do its steps and `on_failure`.
+
+    With a caller's `idempotency_key`, the default key is marked, so that a repeat with another still matches.
+    """
     spec = encode("JobSpec", job, path)
     if default_limit_key is not None:
-        _add_limit_key(spec, default_limit_key)
+        mark = {"limitKeyInherited": True} if idempotency_key else {}
+        _add_limit_key(spec, {"limitKey": default_limit_key, **mark})
     return spec
 
 
-def _add_limit_key(spec: dict[str, Any], key: str) -> None:
+def _add_limit_key(spec: dict[str, Any], fields: Mapping[str, object]) -> None:
     if "onFailure" in spec:
-        _add_limit_key(spec["onFailure"], key)
+        _add_limit_key(spec["onFailure"], fields)
     # A workflow and a `wait` step run on no worker, so they can't have a limit key.
     if "limitKey" in spec or spec.get("limitKeyFrom") or "wait" in spec:
         return
     if "workflow" not in spec:
-        spec["limitKey"] = key
+        spec.update(fields)
     for step in step_jobs(spec):
-        _add_limit_key(step, key)
+        _add_limit_key(step, fields)
 
 
 def _refuse_unset_timing(spec: Mapping[str, object]) -> None:

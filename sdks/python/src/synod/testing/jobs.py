@@ -42,8 +42,8 @@ from synod.testing.limit_keys import check_limit_keys, with_key_from_parameter
 from synod.testing.other_handlers import Holder, refuse_other_handlers
 from synod.testing.parameters import check_values
 from synod.testing.reserved_keys import ReservedKeys, exclusive_key, key_in_queue
-from synod.testing.sender_context import without_sender_context
 from synod.testing.snooze import with_snooze
+from synod.testing.trace_context import without_trace_context
 from synod.testing.validation import check_fields, check_options
 from synod.testing.values import InMemoryValues
 from synod.worker.core.child import errors
@@ -97,15 +97,17 @@ class InMemoryJobs:
         jobs = [snapshot(job) for job in jobs]
         limit_key = default_key(self.inherit_limit_key)
         specs = [_checked_spec(job, limit_key) for job in jobs]
+        # An idempotency key ignores the limit key of a block or a running job.
+        compared = [_checked_spec(job) for job in jobs] if key and limit_key else specs
         with self._lock:
             self.learn_tasks(jobs)
-            earlier = self._earlier_use_of(key, specs)
+            earlier = self._earlier_use_of(key, compared)
             if not earlier:
                 self._check_cancel_policy(specs)
                 refuse_other_handlers(specs, self._holder_of)
             ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
-                self._submissions[key] = _Submission(specs, ids)
+                self._submissions[key] = _Submission(compared, ids)
         refuse_own_duplicate(ids, (spec.get("on_duplicate") for spec in specs))
         return [
             JobId(job_id, replayed=bool(earlier), duplicate=job_id.duplicate, decoder=ResultDecoder.for_job(job))
@@ -203,7 +205,7 @@ class InMemoryJobs:
         earlier = self._submissions.get(key or "")
         if earlier is None:
             return None
-        if earlier.message != message or without_sender_context(earlier.specs) != without_sender_context(specs):
+        if earlier.message != message or without_trace_context(earlier.specs) != without_trace_context(specs):
             raise ConflictError(
                 f"the idempotency key {key!r} was used for a different submission", reason="IDEMPOTENCY_KEY_REUSED"
             )

@@ -59,6 +59,7 @@ export interface JobSpec {
   'keep'?: (_synod_v1_KeepPolicy | null) | undefined;
   'alias'?: (string) | undefined;
   'limitKeyFrom'?: (string) | undefined;
+  'limitKeyInherited'?: (boolean) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -107,6 +108,7 @@ export interface JobSpec__Output {
   'keep': (_synod_v1_KeepPolicy__Output | null);
   'alias': (string);
   'limitKeyFrom': (string);
+  'limitKeyInherited': (boolean);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";

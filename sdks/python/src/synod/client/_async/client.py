@@ -163,7 +163,7 @@ class AsyncClient:
                 job's id. The default is a random key, so the client's own retries never create a second job.
             idempotency_key_lifetime: How long the cluster remembers your key: 24 hours by default, at most 7 days.
         """
-        spec = encode_job(job, default_key(self._inherit_limit_key))
+        spec = encode_job(job, default_key(self._inherit_limit_key), idempotency_key=idempotency_key)
         request = submission(spec, self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = await self._calls.send(request)
         warn_of_submission(answer)
@@ -189,7 +189,7 @@ class AsyncClient:
         limit_key = default_key(self._inherit_limit_key)
         # A generator may yield one dict again and again, so each job is encoded before the next is taken.
         for index, job in enumerate(jobs):
-            specs.append(encode_job(job, limit_key, f"jobs[{index}]"))
+            specs.append(encode_job(job, limit_key, f"jobs[{index}]", idempotency_key=idempotency_key))
             decoders.append(ResultDecoder.for_job(job))
         if not specs:
             return []

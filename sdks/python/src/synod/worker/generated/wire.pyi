@@ -287,6 +287,7 @@ class JobSpec(Message):
     on_failure: JobSpec
     limit_key: str
     limit_key_from: str
+    limit_key_inherited: bool
     array: ArraySpec
     broadcast: bool
     resources: Mapping[str, float]
@@ -303,7 +304,7 @@ class JobSpec(Message):
     poll: PollPolicy
     clean_up_timeout_ms: int
     keep: KeepPolicy
-    def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., limit_key_from: str | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ..., unique_key: str | None = ..., on_duplicate: int | None = ..., max_delay_ms: int | None = ..., unique_for_ms: int | None = ..., consumer: bool | None = ..., alias: str | None = ..., poll: PollPolicy | None = ..., clean_up_timeout_ms: int | None = ..., keep: KeepPolicy | None = ...) -> None: ...
+    def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., limit_key_from: str | None = ..., limit_key_inherited: bool | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ..., unique_key: str | None = ..., on_duplicate: int | None = ..., max_delay_ms: int | None = ..., unique_for_ms: int | None = ..., consumer: bool | None = ..., alias: str | None = ..., poll: PollPolicy | None = ..., clean_up_timeout_ms: int | None = ..., keep: KeepPolicy | None = ...) -> None: ...
 
 class JournalAnswer(Message):
     sequence: int
