@@ -13,7 +13,7 @@ from typing import Any
 from unittest.mock import Mock, patch
 
 import pytest
-from celery import Celery, beat, chord, group
+from celery import Celery, Task, beat, chord, group
 from celery.exceptions import ImproperlyConfigured
 from kombu import Exchange, Queue, compression, serialization
 
@@ -235,6 +235,62 @@ def test_a_tasks_option_wins_over_the_function_and_the_function_over_a_block(pro
     }
 
 
+def declare(app: Celery, name: str, **options: object) -> Any:
+    def run(**_: object) -> None:
+        pass
+
+    return app.task(name=name, shared=False, lazy=False, **options)(run)
+
+
+def test_each_place_for_a_tasks_options_can_give_its_key(project: Project) -> None:
+    app, task = project.app, project.task
+    app.conf.task_routes = {"routed": {"queue": project.queue, "limit_key": "route"}}
+    app.conf.task_annotations = {"annotated": {"limit_key": "annotation"}}
+    # The application has already cached its annotations.
+    del app.annotations
+    decorated = declare(app, "decorated", limit_key="decorator")
+    decorated.apply_async(task_id="decorated")
+    decorated.apply_async(task_id="called with a key", limit_key="call")
+    app.send_task("decorated", task_id="by name")
+    declare(app, "annotated").apply_async(task_id="annotated")
+    declare(app, "routed", limit_key="decorator").apply_async(task_id="routed")
+    declare(app, "subclassed", base=type("Base", (Task,), {"limit_key": 7})).apply_async(task_id="subclassed")
+    with synod.limit_key("block"):
+        declare(app, "keyless", limit_key="").apply_async(task_id="keyless")
+    entry = beat.ScheduleEntry("tick", "decorated", 60, options={"task_id": "beat", "limit_key": "entry"}, app=app)
+    scheduler = beat.Scheduler(app, lazy=True)
+    scheduler.apply_entry(entry, scheduler.producer)
+    group(task("work", "member"), app=app).apply_async(limit_key="group")
+    chord([task("work", "header")], task("work", "body"), app=app).apply_async(limit_key="chord")
+    (task("work", "first") | task("work", "second")).apply_async(limit_key="chain")
+
+    assert project.keys() == {
+        "decorated": ["decorator"],
+        "called with a key": ["call"],
+        "by name": ["decorator"],
+        "annotated": ["annotation"],
+        "routed": ["route"],
+        "subclassed": ["7"],
+        "keyless": [None],
+        "beat": ["entry"],
+        "member": ["group"],
+        "header": ["chord"],
+        "celery.chord_unlock": [None],
+        "first": ["chain"],
+    }
+
+
+def test_a_declared_key_that_is_invalid_or_ambiguous_is_refused(project: Project) -> None:
+    with pytest.raises(ValueError, match=r"The option limit_key failed for the task computed: .*not a function"):
+        declare(project.app, "computed", limit_key=staticmethod(org_of)).delay()
+    other = Celery(broker="synod://", set_as_current=False)
+    other.conf.task_default_queue = project.queue
+    declare(other, "twice", limit_key="other")
+    with pytest.raises(ValueError, match="several tasks twice with different limit_key"):
+        declare(project.app, "twice", limit_key="own").delay()
+    assert project.keys() == {}
+
+
 @pytest.mark.parametrize("function", ["celery_keyed_tasks.optional_org_of", ""], ids=["function", "no function"])
 def test_all_that_a_task_sends_inherits_its_key(project: Project, function: str) -> None:
     app, task = project.app, project.task
@@ -270,6 +326,22 @@ def test_a_block_reaches_the_later_tasks_of_its_chains_and_chords(project: Proje
     project.await_end(5)
     keys = project.keys()
     assert [keys[name] for name in ("first", "second", "header", "body")] == [["acme"]] * 4
+
+
+def test_the_body_of_a_chord_that_is_polled_inherits_from_its_last_member(project: Project) -> None:
+    app, task = project.app, project.task
+    project.key_function.side_effect = optional_org_of
+    chord([task("work", "a 1", org="a"), task("work", "a 2", org="a")], task("work", "body"), app=app).delay()
+    with synod.limit_key("sender"):
+        chain = task("work", "b 1", org="b") | task("work", "b 2")
+        chord([chain], group(task("work", "body 1"), task("work", "body 2")), app=app).delay()
+        chord([task("work", "keyless", org="")], task("work", "keyless body"), app=app).delay()
+        chord([task("work", "c", org="c")], task("work", "own body", org="own"), app=app).delay()
+    project.spawn_worker(LIMIT_KEY="celery_keyed_tasks.optional_org_of")
+
+    expected = {"body": ["a"], "body 1": ["b"], "body 2": ["b"], "keyless body": [None], "own body": ["own"]}
+    until(lambda: expected.keys() <= project.keys().keys())
+    assert {task_id: keys for task_id, keys in project.keys().items() if task_id in expected} == expected
 
 
 def test_no_key_stays_behind_for_the_next_task_of_a_process(project: Project) -> None:
@@ -310,8 +382,7 @@ def test_what_follows_a_task_gets_its_key_if_the_function_fails(
     assert keys["second"] == keys["third"] == ["a"]
     assert keys["member 1"] == keys["member 2"] == ["b"]
     assert (keys["callback"], keys["errback"], keys["errback of crash"]) == (["c"], ["d"], ["e"])
-    # With this result backend, the job that sends a chord's body is celery.chord_unlock.
-    assert keys["body"] == [None]
+    assert keys["body"] == ["f"]
     assert project.failed_tasks() == {"failing", "crashing"}
     assert "for the task work: KeyError: 'org'. The task gets the running job's key, 'a'" in capfd.readouterr().err
 

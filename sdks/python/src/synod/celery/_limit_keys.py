@@ -12,9 +12,12 @@ from celery.exceptions import ImproperlyConfigured
 from celery.utils.dispatch import Signal
 from celery.utils.imports import symbol_by_name
 
+import synod
 from synod._key_text import key_text
 from synod._limit_keys import default_key, running_job
-from synod.celery._messages import TaskMessage
+from synod.celery._errors import as_broker_errors
+from synod.celery._messages import CHORD_UNLOCK, TASK_LABELS, TaskMessage
+from synod.celery._routing import applications
 
 KeyFunction = Callable[[str, Any, dict[str, Any]], object]
 
@@ -28,6 +31,10 @@ class _Running(threading.local):
 
     task: Any = None
     message: TaskMessage | None = None
+    limit_key: str | None = None
+    """The key that the task passes on."""
+    lacks_members_key: bool = False
+    """Whether the task polls for a chord's end, and has yet to read the key of the chord's members."""
 
 
 _running = _Running()
@@ -36,7 +43,8 @@ _running = _Running()
 @contextmanager
 def sending_for(task: Any, message: TaskMessage) -> Iterator[None]:
     """Lets the task's retries, and the tasks that follow it, find its key."""
-    _running.task, _running.message = task, message
+    _running.task, _running.message, _running.limit_key = task, message, message.limit_key
+    _running.lacks_members_key = message.headers["task"] == CHORD_UNLOCK
     if (job := running_job()) and job.limit_key is None:
         # A job that polls for a chord or reports a cancellation has no key itself, but passes on that of its task.
         job.limit_key = message.limit_key
@@ -73,9 +81,13 @@ def limit_key_of(published: dict[str, Any], function: KeyFunction | None, inheri
     headers, running = published["headers"], _running.message
     if running and headers["id"] == running.task_id and headers["retries"] > running.headers["retries"]:
         return running.limit_key
+    if running and _running.lacks_members_key:
+        _take_members_key()
     name = headers["task"]
     # Celery passes an option of `apply_async` that it doesn't know on as a property.
     given = published["properties"].get("limit_key")
+    if given is None:
+        given = _declared_key(name)
     source = "transport option" if given is None else "option"
     try:
         if given is None and function is not None and not name.startswith("celery."):
@@ -86,8 +98,33 @@ def limit_key_of(published: dict[str, Any], function: KeyFunction | None, inheri
         if running is None or _is_sent_by_application(_running.task):
             # kombu would take some of the function's own errors for a lost connection, and send again.
             raise ValueError(problem) from error
-        _logger.exception("%s. The task gets the running job's key, %r.", problem, running.limit_key)
-        return running.limit_key
+        _logger.exception("%s. The task gets the running job's key, %r.", problem, _running.limit_key)
+        return _running.limit_key
+
+
+def _declared_key(name: str) -> object:
+    """Returns the task's attribute `limit_key`, which its decorator, its class or `task_annotations` can set."""
+    # Reading `app.tasks` would finalize the application.
+    tasks = [app._tasks[name] for app in applications() if name in app._tasks]
+    keys = [getattr(task, "limit_key", None) for task in tasks]
+    if any(key != keys[0] for key in keys[1:]):
+        # A message doesn't tell which application has sent it.
+        raise ValueError(f"This process has several tasks {name} with different limit_key: set it in task_routes")
+    return keys[0] if keys else None
+
+
+def _take_members_key() -> None:
+    """Lets a chord's body inherit from a member, as it does if the result backend lets that member send the body."""
+    members = (_running.task.request.kwargs or {}).get("result")
+    task_id = None
+    # A member is a task, or a group with members of its own.
+    while members:
+        (task_id, _parent), members = members[-1]
+    with as_broker_errors(is_repeatable=True):
+        member = task_id and next(iter(synod.default_client().list(unique_key=task_id, labels=TASK_LABELS)), None)
+    _running.lacks_members_key = False
+    if member and (job := running_job()):
+        job.limit_key = _running.limit_key = member.spec.get("limit_key")
 
 
 def _arguments_of(published: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
@@ -103,7 +140,7 @@ def _is_sent_by_application(task: Any) -> bool:
     Celery has no signal between a task's return and the sending of the next task, so only the stack can tell. Other
     packages wrap Celery's sending, so the frames that don't belong to Celery prove nothing.
     """
-    if task.name == "celery.chord_unlock":
+    if task.name == CHORD_UNLOCK:
         return False
     functions = [Signal.send, *(getattr(task, name) for name in _APPLICATION_METHODS)]
     codes = {getattr(inspect.unwrap(function), "__code__", None) for function in functions}

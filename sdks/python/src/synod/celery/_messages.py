@@ -28,6 +28,8 @@ SENT_EVENT_PROPERTY = "send_sent_event"
 """Set in a message's properties if its sender has `task_send_sent_event`."""
 LIMIT_KEY_PROPERTY = "synod_limit_key"
 """The property of a message that holds its job's limit key."""
+CHORD_UNLOCK = "celery.chord_unlock"
+"""The task that polls for a chord's end and sends its body, if the result backend doesn't count the members."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -121,7 +123,7 @@ class TaskMessage:
         if eta := self.eta:
             spec["run_at"] = eta
         # The task that polls for a chord's end would use up the key's rate, which the chord's members need.
-        if self.limit_key and self.headers["task"] != "celery.chord_unlock":
+        if self.limit_key and self.headers["task"] != CHORD_UNLOCK:
             spec["limit_key"] = self.limit_key
         return spec
 
