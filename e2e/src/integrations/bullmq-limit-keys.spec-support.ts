@@ -1,4 +1,6 @@
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { SynodClient, SynodWorker, withLimitKey } from '@synod/client';
 import { useSynod, type LimitKeyFunction, type UseSynodOptions } from '@synod/client/bullmq';
 import { LIMIT_KEY_MAX_CHARACTERS } from '@synod/wire';
@@ -11,6 +13,8 @@ export interface Suite {
   readonly cluster: () => LocalCluster;
   /** Calls `useSynod` with the given `limitKey`, and returns a queue that no other test uses. */
   readonly newQueue: (limitKey?: LimitKeyFunction, role?: 'submitter' | 'operator', options?: UseSynodOptions) => Queue;
+  /** Returns a folder whose programs can import the client and BullMQ. */
+  readonly programs: () => Promise<{ readonly cwd: string }>;
   readonly token: (role: 'submitter' | 'worker') => string;
   readonly open: <Closable extends { close(): Promise<void> }>(closable: Closable) => Closable;
 }
@@ -329,6 +333,37 @@ export function testLimitKeys(suite: Suite): void {
         });
       },
     );
+
+    test.each([
+      { useWorkerThreads: false, inWorker: true, inSandbox: undefined, key: 'acme' },
+      { useWorkerThreads: true, inWorker: true, inSandbox: true, key: 'acme' },
+      { useWorkerThreads: false, inWorker: undefined, inSandbox: true, key: 'acme' },
+      { useWorkerThreads: false, inWorker: undefined, inSandbox: undefined, key: undefined },
+    ])("a sandboxed processor passes on only its running job's key, with %j", async (row) => {
+      const { useWorkerThreads, inWorker, inSandbox, key } = row;
+      use({ inheritLimitKey: inWorker });
+      const { addresses } = suite.cluster();
+      const options = { addresses, token: suite.token('submitter'), inheritLimitKey: inSandbox };
+      const file = join((await suite.programs()).cwd, `${sent.name}.cjs`);
+      writeFileSync(
+        file,
+        `const { Queue } = require('bullmq');
+        require('@synod/client/bullmq').useSynod(${JSON.stringify(options)});
+        const sent = new Queue(${JSON.stringify(sent.name)}, { connection: {} });
+        let startLeftover;
+        module.exports = async (job) => {
+          await sent.add('of ' + job.name, {});
+          if (startLeftover) startLeftover();
+          else new Promise((resolve) => (startLeftover = resolve)).then(() => sent.add('leftover', {}));
+        };`,
+      );
+      await queue.add('keyed', { org: 'acme' });
+      await queue.add('keyless', {});
+      suite.open(new Worker(queue.name, file, { connection, useWorkerThreads }));
+      await untilCounts({ waiting: 0, active: 0 });
+      expect((await queue.getFailed()).map(({ failedReason }) => failedReason)).toEqual([]);
+      await untilSent({ 'of keyed': key, 'of keyless': undefined, leftover: undefined });
+    });
 
     test.each([
       ['a single job', 0],

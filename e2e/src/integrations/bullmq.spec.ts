@@ -1004,6 +1004,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
   });
 
   testLimitKeys({
+    programs,
     token: (role) => tokens[role],
     cluster: () => cluster,
     newQueue(limitKey, role = 'submitter', options = {}) {

@@ -7,6 +7,7 @@ import { defaultLimitKey, runOutsideAttempts, withLimitKey } from '../index.js';
 import { SynodBackend } from './backend.js';
 import { refuse, warn } from './errors.js';
 import { withIds } from './flows/ids.js';
+import { receiveKeysInSandbox, sendKeysToSandboxes } from './worker/sandbox-keys.js';
 
 const hooked = new WeakSet<object>();
 
@@ -19,7 +20,16 @@ export function installHooks(library: typeof Bullmq): void {
   hookFlows(FlowProducer.prototype as Bullmq.FlowProducer);
   hookAdds(Queue.prototype as Bullmq.Queue);
   hookAdds(FlowProducer.prototype as Bullmq.FlowProducer);
+  hookSandboxes(library);
   hookRedis(library);
+}
+
+function hookSandboxes({ Job, ChildProcessor }: typeof Bullmq): void {
+  sendKeysToSandboxes(Job.prototype as Bullmq.Job, (job) => {
+    const backend = job['backend'];
+    return backend instanceof SynodBackend ? backend.intake?.keyToPassOn(job.id ?? '', job.token ?? '') : undefined;
+  });
+  receiveKeysInSandbox(ChildProcessor.prototype);
 }
 
 /** Warns when an object that was created before `useSynod` adds or fetches a job. */

@@ -12,6 +12,7 @@ import { WakeUp } from '../wake-up.js';
 import type { ActiveJob, Context } from './active-job.js';
 import { Limiter } from './limiter.js';
 import { checkReadAccess, prepareJob } from './prepare.js';
+import type { KeyToPassOn } from './sandbox-keys.js';
 import { createSession } from './session.js';
 import { SpareSlots } from './spare-slots.js';
 
@@ -118,6 +119,13 @@ export class Intake {
     };
     Promise.resolve(result).then(onEnd, onEnd);
     return result;
+  }
+
+  /** Returns what a sandboxed processor needs to pass on its job's limit key, or undefined if the job has none. */
+  keyToPassOn(id: string, token: string): KeyToPassOn | undefined {
+    const { activeJobs, queue, inheritLimitKey } = this.scope;
+    const limitKey = activeJobs.find(queue, id, token)?.context.limitKey;
+    return limitKey === undefined ? undefined : { limitKey, inheritLimitKey };
   }
 
   /** Whether BullMQ's `drained` event must wait, because it was only a spare slot that has found no job. */
