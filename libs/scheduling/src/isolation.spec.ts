@@ -74,8 +74,8 @@ class IsolationScene extends Cluster {
     return this.machine.activeAttempts(workerId).map(({ jobId }) => jobId);
   }
 
-  explain(jobId: string) {
-    return explainJob(this.machine, jobId);
+  explain(jobId: string, mayReadQueue: (queue: string) => boolean = () => true) {
+    return explainJob(Object.assign(Object.create(this.machine) as typeof this.machine, { mayReadQueue }), jobId);
   }
 
   get heldWorkers(): string[] {
@@ -250,6 +250,15 @@ describe('a suspect among busy workers', () => {
         remedy: 'wait for those jobs to end, or start another worker',
       },
     ]);
+  });
+
+  it("explain doesn't name a job in the way to a caller who can't read its queue", () => {
+    const scene = new IsolationScene({ w1: 4 });
+    const [occupant] = scene.submit(1, { queue: 'payroll' });
+    scene.settle();
+    const suspect = scene.submitAfterLosses(9);
+    expect(scene.explain(suspect)?.summary).toContain(`w1 runs ${occupant}`);
+    expect(scene.explain(suspect, (queue) => queue !== 'payroll')?.summary).toContain('w1 runs another job');
   });
 
   it('explain says why a running suspect has its worker, and which suspect an ordinary job waits for', () => {

@@ -411,9 +411,7 @@ describe('explanation of a job that does not run', () => {
     scene.submitOne({ queue: 'payroll', limitKey: 'acme' });
     scene.settle();
     const jobId = scene.submitOne({ limitKey: 'acme' });
-    const mayReadQueue = (queue: string): boolean => queue !== 'payroll';
-    const view = Object.assign(Object.create(scene.machine) as typeof scene.machine, { mayReadQueue });
-    expect(explainJob(view, jobId)?.hindrances[0]?.message).toBe(
+    expect(scene.explain(jobId, (queue) => queue !== 'payroll')?.hindrances[0]?.message).toBe(
       `jobs with the limit key acme run 2 at a time in limit customer, and 2 run (${visible} in mail)`,
     );
   });

@@ -1,6 +1,8 @@
 import { hasResources, timeoutText } from '@synod/jobs';
-import type { JobId, JobsView, WorkerHold, WorkerRecord } from '@synod/jobs';
+import type { JobRecord, WorkerHold, WorkerRecord } from '@synod/jobs';
 import { keepsOff } from '../worker-holds/admission.js';
+import type { ExplainingView } from './awaited-run-reason.js';
+import { mayNameJobsOf } from './named-jobs.js';
 
 /** How worker holds affect one job. */
 export interface HoldEffects {
@@ -14,11 +16,12 @@ const MAX_NOTES = 3;
 
 /** Describes the holds on `workers`, which are the reachable workers that can run the job. */
 export function holdEffects(
-  { workerHolds }: JobsView,
-  jobId: JobId,
+  view: ExplainingView,
+  { jobId, spec }: JobRecord,
   workers: readonly WorkerRecord[],
   nowMs: number,
 ): HoldEffects {
+  const { workerHolds } = view;
   const closed = new Set<string>();
   const notes: string[] = [];
   const job = workerHolds.contender(jobId);
@@ -31,7 +34,9 @@ export function holdEffects(
       notes.unshift(`${hold.workerId} is held for it (${terms(hold, nowMs)})`);
     } else if (keepsOff(held, job, nowMs, (wanted) => hasResources(worker.labels, wanted, worker.heldResources))) {
       closed.add(hold.workerId);
-      notes.push(`${hold.workerId} is held for ${hold.jobId} (${terms(hold, nowMs)})`);
+      const queue = view.job(hold.jobId)?.spec.queue;
+      const name = queue !== undefined && mayNameJobsOf(view, spec.queue, queue) ? hold.jobId : 'another job';
+      notes.push(`${hold.workerId} is held for ${name} (${terms(hold, nowMs)})`);
     }
   }
   return { closed, notes: notes.slice(0, MAX_NOTES) };

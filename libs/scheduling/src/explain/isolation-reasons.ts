@@ -1,5 +1,7 @@
 import { FINAL_JOB_STATES, maxNeighboursOf, mayShareWorker } from '@synod/jobs';
 import type { JobRecord, JobsView, WorkerRecord } from '@synod/jobs';
+import type { ExplainingView } from './awaited-run-reason.js';
+import { mayNameJobsOf } from './named-jobs.js';
 
 /** Returns those of the workers that the job may not join, because it or one of their jobs is a suspect. */
 export function closedByIsolation(view: JobsView, job: JobRecord, workers: readonly WorkerRecord[]): WorkerRecord[] {
@@ -21,10 +23,11 @@ export function suspectText(view: JobsView, job: JobRecord): string | undefined 
 }
 
 /** Names the jobs that are in the way on a worker. The oldest comes first, because it may be one that never ends. */
-export function occupantsText(view: JobsView, { workerId }: WorkerRecord): string {
+export function occupantsText(view: ExplainingView, ownQueue: string, { workerId }: WorkerRecord): string {
   const [oldest, ...others] = view.activeAttempts(workerId);
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  return `${workerId} runs ${oldest?.jobId ?? 'another job'}${more}`;
+  const isNamed = oldest !== undefined && mayNameJobsOf(view, ownQueue, oldest.spec.queue);
+  return `${workerId} runs ${isNamed ? oldest.jobId : 'another job'}${more}`;
 }
 
 function limitOf(view: JobsView, { state, lostAttempts, spec, attempts }: JobRecord): number | undefined {

@@ -3,6 +3,7 @@ import type { JobRecord, JobsView, QueueKeyRecord, RateLimit, SetupStatus } from
 import type { ExplainingView } from './awaited-run-reason.js';
 import { limitersOf, roomOfLimiter } from './limiters.js';
 import type { Limiter } from './limiters.js';
+import { mayNameJobsOf } from './named-jobs.js';
 import type { PendingReason } from './pending-reason.js';
 
 /**
@@ -142,7 +143,7 @@ function waitOr(raise: string | undefined): string {
 
 /** Names the holders in the explained job's queue, and those in other queues that the caller may read. */
 function holdersText(view: ExplainingView, ownQueue: string, { settings }: Limiter, limitKey?: string): string {
-  const queues = settings.queues.filter((queue) => queue === ownQueue || view.mayReadQueue?.(queue));
+  const queues = settings.queues.filter((queue) => mayNameJobsOf(view, ownQueue, queue));
   const found: string[] = [];
   for (const { workerId, activeAttempts } of view.workers()) {
     if (activeAttempts === 0) continue;

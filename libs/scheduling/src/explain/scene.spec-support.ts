@@ -45,8 +45,10 @@ export class Scene extends Cluster {
     }
   }
 
-  explain(jobId: string): Explanation | undefined {
-    return explainJob(this.machine, jobId, this.isReachable);
+  /** Explains a job to a caller who may read the queues that `mayReadQueue` accepts. */
+  explain(jobId: string, mayReadQueue: (queue: string) => boolean = () => true): Explanation | undefined {
+    const view = Object.assign(Object.create(this.machine) as typeof this.machine, { mayReadQueue });
+    return explainJob(view, jobId, this.isReachable);
   }
 
   codes(jobId: string): readonly string[] {

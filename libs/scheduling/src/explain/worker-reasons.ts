@@ -1,6 +1,7 @@
-import type { JobRecord, JobSpec, JobsView, WorkerRecord } from '@synod/jobs';
+import type { JobRecord, JobSpec, WorkerRecord } from '@synod/jobs';
 import { freeAmount, workerFits } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
+import type { ExplainingView } from './awaited-run-reason.js';
 import { holdEffects } from './hold-reasons.js';
 import { closedByIsolation, occupantsText, suspectText } from './isolation-reasons.js';
 import { flagsOf, missingNeeds } from './missing-needs.js';
@@ -26,12 +27,12 @@ export interface WorkerAvailability {
  * job's requirements, is neither cordoned nor draining, is reachable, and has room that the job may use.
  */
 export function workerAvailability(
-  view: JobsView,
+  view: ExplainingView,
   job: JobRecord,
   isReachable: (workerId: string) => boolean,
   nowMs: number,
 ): WorkerAvailability {
-  const { jobId, spec } = job;
+  const { spec } = job;
   const online = view.workers().filter(({ state }) => state === 'online');
   const hasRoom = (worker: WorkerRecord): boolean => roomFor(worker, spec.resources) > 0;
   const because = (code: PendingReason['code'], message: string, remedy: string, after: readonly WorkerRecord[]) => {
@@ -63,7 +64,7 @@ export function workerAvailability(
     const remedy = open.some(hasRoom) ? checkHosts : `${anotherWorker(spec)}; these are full besides`;
     return because('workersUnheard', `no worker that fits has sent a recent heartbeat: ${silent}`, remedy, open);
   }
-  const holds = holdEffects(view, jobId, reachable, nowMs);
+  const holds = holdEffects(view, job, reachable, nowMs);
   const withHolds = (message: string): string => [message, ...holds.notes].join('; ');
   const isolated = new Set(closedByIsolation(view, job, reachable));
   const usable = reachable.filter((worker) => !holds.closed.has(worker.workerId) && !isolated.has(worker));
@@ -72,7 +73,7 @@ export function workerAvailability(
   const inTheWay = [...isolated].filter((worker) => asSuspect !== undefined || hasRoom(worker));
   if (inTheWay.length > 0) {
     const cause = asSuspect ?? 'the workers with room run jobs that are kept apart after repeated losses';
-    const message = withHolds(`${cause}: ${listed(inTheWay, (worker) => occupantsText(view, worker))}`);
+    const message = withHolds(`${cause}: ${listed(inTheWay, (worker) => occupantsText(view, spec.queue, worker))}`);
     return because('isolation', message, `wait for those jobs to end, or ${anotherWorker(spec)}`, usable);
   }
   if (reachable.some(hasRoom)) {

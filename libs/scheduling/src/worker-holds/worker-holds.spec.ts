@@ -311,4 +311,12 @@ describe('a hold', () => {
     expect(scene.explain(small)?.summary).toContain(`w1 is held for ${large}`);
     expect(scene.codes(scene.submitOne({ ...SMALL, priority: 1 }))).toEqual([]);
   });
+
+  it("doesn't name its job to a caller who can't read that job's queue", () => {
+    const scene = oneWorker();
+    const large = scene.awaitHold();
+    const small = scene.submitOne({ ...SMALL, queue: 'mail' });
+    expect(scene.explain(small)?.summary).toContain(`w1 is held for ${large}`);
+    expect(scene.explain(small, (queue) => queue === 'mail')?.summary).toContain('w1 is held for another job');
+  });
 });
