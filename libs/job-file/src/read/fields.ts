@@ -156,7 +156,9 @@ const keyed = new Map<string, readonly KeyedField[]>();
 export function keyedFields(message: string): readonly KeyedField[] {
   let known = keyed.get(message);
   if (known === undefined) {
-    known = messageShape(message).fields.map((field) => ({ key: plainName(field.name), field }));
+    // Only the libraries set `limitKeyInherited`.
+    const fields = messageShape(message).fields.filter(({ name }) => name !== 'limitKeyInherited');
+    known = fields.map((field) => ({ key: plainName(field.name), field }));
     keyed.set(message, known);
   }
   return known;

@@ -1,5 +1,5 @@
 import type { JobOptions, JobSpec, Queue, QueueSettings, Schedule, ScheduleSpec } from '@synod/client';
-import { messageShape } from '@synod/wire';
+import { keyedFields } from '../read/fields.js';
 import { FilePlace } from '../read/file-place.js';
 import { parseJobFile } from '../read/job-file.js';
 import { documentsOf, schemaErrors } from '../schema/job-schema.spec-support.js';
@@ -228,8 +228,8 @@ const CONTAINER = {
 describe('an exported file', () => {
   it('these examples cover every field, so a new field must be added to them', () => {
     const fieldsOf = (message: string) =>
-      messageShape(message)
-        .fields.map(({ name }) => name)
+      keyedFields(message)
+        .map(({ field }) => field.name)
         .sort();
     // A schedule declares its parameters beside its job.
     const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, wait: 0, workflow: 0, params: 0, paramValues: 0 };

@@ -45,8 +45,8 @@ def test_an_idempotency_key_ignores_only_the_limit_key_of_a_block(harness: Harne
         with synod.limit_key(block):
             if not own_keys:
                 return [harness.client.submit(job, idempotency_key=name)]
-            jobs: list[synod.models.JobSpec] = [job, *({**job, "limit_key": key} for key in own_keys)]
-            return list(harness.client.submit_many(jobs, idempotency_key=name))
+            others: list[synod.models.JobSpec] = [{**job, "limit_key": key} for key in own_keys]
+            return list(harness.client.submit_many([job, *others], idempotency_key=name))
 
     job_ids = send("acme", own_keys)
     assert send("globex", own_keys) == send(None, own_keys) == job_ids
