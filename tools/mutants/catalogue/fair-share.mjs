@@ -154,6 +154,19 @@ export const FAIR_SHARE_MUTANTS = [
     ...KEYED_ITEMS,
   }),
   mutant({
+    id: 'p22-resumed-item-exceeds-max-running',
+    title: 'an item whose key is resumed starts although its step is full',
+    quietBecause: 'no key is paused',
+    edits: [
+      edit(
+        'libs/jobs/src/features/jobs/assign-jobs.ts',
+        "if (blockOnFullStep(state, entry, job)) return 'jobChanged';",
+        '',
+      ),
+    ],
+    ...KEYED_ITEMS,
+  }),
+  mutant({
     id: 'p22-paused-items-take-places',
     title: 'the items of a paused key take the places of their step',
     quietBecause: 'no key is paused',

@@ -844,6 +844,7 @@ export interface Job {
     | 'valueStore'
     | 'stoppedHandler'
     | 'select'
+    | 'stepFull'
     | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule

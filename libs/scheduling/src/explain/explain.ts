@@ -17,6 +17,7 @@ import { turnReason } from './turn-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
 import { valueStoreNote, valueStoreReasons, valueStoreWaitReason } from './value-store-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
+import { stepFullReason } from './item-key-reasons.js';
 import type { PendingReason } from './pending-reason.js';
 
 export interface Explanation {
@@ -150,6 +151,7 @@ function waiting(view: JobsView, job: JobRecord): PendingReason {
   const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts } = job;
   if (waitReason === 'overlap') return turnReason(view, job);
   if (waitReason === 'stoppedHandler') return successorReason(view, job);
+  if (waitReason === 'stepFull') return stepFullReason(job);
   if (waitReason === 'snooze') return snoozeReason(job);
   if (waitReason === 'valueStore') return valueStoreWaitReason(job);
   const code = waitReason === 'backOff' ? waitReason : 'delay';

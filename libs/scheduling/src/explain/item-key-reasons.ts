@@ -35,3 +35,13 @@ export function pauseOfItem(view: JobsView, step: JobRecord, index: number): Pen
   if ('problem' in key) return undefined;
   return pauseReasons(view, { ...step, spec: { ...spec, ...key } }).find(({ code }) => code === 'keyPaused');
 }
+
+/** Explains the wait of an item that has given up its place while its key was paused. */
+export function stepFullReason({ part }: JobRecord): PendingReason {
+  return {
+    code: 'arrayFull',
+    message: 'other items have all the places of its step, and it gets one before any new item does',
+    remedy: `wait, or see what holds that: synod job explain ${part?.parent}`,
+    untilMs: undefined,
+  };
+}

@@ -1140,6 +1140,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "WaitReason.WAIT_REASON_SLEEP",
   "WaitReason.WAIT_REASON_SNOOZE",
   "WaitReason.WAIT_REASON_STEP_BACK_OFF",
+  "WaitReason.WAIT_REASON_STEP_FULL",
   "WaitReason.WAIT_REASON_STOPPED_HANDLER",
   "WaitReason.WAIT_REASON_UNIQUE_KEY",
   "WaitReason.WAIT_REASON_VALUE_STORE",

@@ -414,6 +414,7 @@ export const comments: Readonly<Record<string, string>> = {
   "WaitReason.WAIT_REASON_VALUE_STORE": "The job's last attempt needed the value store, which was unavailable or full.",
   "WaitReason.WAIT_REASON_STOPPED_HANDLER": "The job undoes or replaces a handler that was told to stop, and is still running.",
   "WaitReason.WAIT_REASON_SELECT": "The job's handler waits for the first of some calls, messages and signals.",
+  "WaitReason.WAIT_REASON_STEP_FULL": "The job is an item that waits for a place under its step's max_running. Such a wait has no known end time.",
   "JobState": "The state of a job. SUCCEEDED, FAILED, CANCELLED and EXPIRED are final.",
   "AttemptState": "The state of an attempt.",
   "AttemptState.ATTEMPT_STATE_SNOOZED": "The attempt put its job back to run again later. It counts neither as a failure nor as a loss.",

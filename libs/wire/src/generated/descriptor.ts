@@ -2796,7 +2796,8 @@ const schema: unknown = {
                 "WAIT_REASON_STEP_BACK_OFF": 171,
                 "WAIT_REASON_VALUE_STORE": 180,
                 "WAIT_REASON_STOPPED_HANDLER": 410,
-                "WAIT_REASON_SELECT": 490
+                "WAIT_REASON_SELECT": 490,
+                "WAIT_REASON_STEP_FULL": 560
               }
             },
             "JobState": {

@@ -92,6 +92,7 @@ export const ENUM_NAMES = {
     valueStore: 'WAIT_REASON_VALUE_STORE',
     stoppedHandler: 'WAIT_REASON_STOPPED_HANDLER',
     select: 'WAIT_REASON_SELECT',
+    stepFull: 'WAIT_REASON_STEP_FULL',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',

@@ -210,7 +210,7 @@ AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded"
 loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore", "stoppedHandler", "select"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore", "stoppedHandler", "select", "stepFull"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
@@ -225,7 +225,9 @@ no known end time.
 - `stepBackOff`: A durable step of the job's handler has failed, and waits for its next try.
 - `valueStore`: The job's last attempt needed the value store, which was unavailable or full.
 - `stoppedHandler`: The job undoes or replaces a handler that was told to stop, and is still running.
-- `select`: The job's handler waits for the first of some calls, messages and signals."""
+- `select`: The job's handler waits for the first of some calls, messages and signals.
+- `stepFull`: The job is an item that waits for a place under its step's max_running. Such a wait has
+no known end time."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]

@@ -13,6 +13,7 @@ import { reserveForHosts } from '../pods/reserve-for-hosts.js';
 import { workerFits } from '../../services/placement/worker-fit.js';
 import { refusalOfTask, unavailableSecretText } from '../../services/secrets/grants.js';
 import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
+import { blockOnFullStep } from '../workflows/item-places.js';
 import { handlersInTheWay } from '../../life-cycle/stopped-handlers.js';
 import { failJob } from '../../life-cycle/finish-job.js';
 import { assignJob, blockOnStoppedHandlers } from '../../life-cycle/start-attempt.js';
@@ -68,6 +69,7 @@ export function assign(
   }
   // The job may have become ready before the handler was listed, or by a retry.
   if (hasStoppedHandlers && blockOnStoppedHandlers(state, entry, job)) return 'jobChanged';
+  if (blockOnFullStep(state, entry, job)) return 'jobChanged';
   assignJob(state, entry, job, worker, proposed.choice);
   return undefined;
 }

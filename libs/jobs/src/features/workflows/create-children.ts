@@ -41,6 +41,7 @@ import { failParent } from '../../life-cycle/end-parent.js';
 import { failJob } from '../../life-cycle/finish-job.js';
 import { specCharge } from '../../model/storage/charges.js';
 import { withFoundKey } from '../../services/parameters/limit-key-paths.js';
+import { givePlacesBack, holdsPlace, mayGainPlace } from './item-places.js';
 import { keyedItemsInOrder } from './keyed-item-order.js';
 
 // The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one
@@ -191,15 +192,18 @@ export function createWorkflowItems(state: JobsState, entry: EntryContext, paren
  */
 export function createKeyedItems(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, spec, jobId } = parent;
-  const maxLive = spec.array?.maxRunning || Infinity;
+  // While the queue is re-indexed, it doesn't know which keys are paused or have room.
+  if (state.queues.find(spec.queue)?.unindexed !== undefined) {
+    if (parts.states.counts.waiting + parts.live.size > 0) tryAgainLater(entry, parent);
+    return;
+  }
+  let places = givePlacesBack(state, entry, parent);
   const taskSpec = forThisRun(state, parent, arrayTaskSpec(spec));
   const items = keyedItemsInOrder(state, parent);
-  while (parts.live.size < maxLive && canCreateChildOrDefer(state, entry, parent)) {
+  while (places > 0 && canCreateChildOrDefer(state, entry, parent)) {
     const hasReadyItem = parts.states.counts.ready > 0;
     // A ready item may wait for its key for days, so a timer checks whether the backlog has room again.
     if (hasReadyItem && throttlesArrays(state, parent)) return tryAgainLater(entry, parent);
-    // While the queue is re-indexed, it doesn't know which keys have room.
-    if (state.queues.find(spec.queue)?.unindexed !== undefined) return tryAgainLater(entry, parent);
     const next = items.next();
     if (next.done) return next.value ? tryAgainLater(entry, parent) : undefined;
     const { index, key } = next.value;
@@ -209,7 +213,9 @@ export function createKeyedItems(state: JobsState, entry: EntryContext, parent: 
     const job = createChild(state, entry, parent, shared, { parent: jobId, index });
     if ('problem' in key) failJob(state, entry, job, key.problem);
     else beginJob(state, entry, job);
+    if (parts.live.has(index) && holdsPlace(state, parent, job)) places -= 1;
   }
+  if (places <= 0 && mayGainPlace(state, parent)) tryAgainLater(entry, parent);
 }
 
 function tryAgainLater({ timeMs }: EntryContext, { parts }: ParentEntry): void {

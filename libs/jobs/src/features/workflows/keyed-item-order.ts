@@ -4,6 +4,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { keyFromItem } from '../../services/parameters/limit-key-paths.js';
 import type { FoundKey } from '../../services/parameters/limit-key-paths.js';
+import { freePlaces } from './item-places.js';
 
 export interface KeyedItem {
   readonly index: number;
@@ -24,7 +25,7 @@ const keysOfItems = new WeakMap<readonly string[], { readonly path: string; read
  * Returns true if a paused key was left without an item, so that no child job will tell the step when it is resumed.
  */
 export function* keyedItemsInOrder(state: JobsState, step: ParentEntry): Generator<KeyedItem, boolean> {
-  const { parts, spec } = step;
+  const { spec } = step;
   const firstOfBlockedKey = new Map<string, KeyedItem>();
   for (const item of waitingItems(step)) {
     const { key } = item;
@@ -46,7 +47,7 @@ export function* keyedItemsInOrder(state: JobsState, step: ParentEntry): Generat
   }
   // A paused key gets a place only if no other key could want that place.
   const paused = notInLine.filter(([limitKey]) => isPaused(limitKey));
-  const arePlacesSpare = paused.length <= maxRunning - parts.live.size && [...firstOfBlockedKey.keys()].every(isPaused);
+  const arePlacesSpare = paused.length <= freePlaces(state, step) && [...firstOfBlockedKey.keys()].every(isPaused);
   if (!arePlacesSpare) return paused.length > 0;
   for (const [, item] of paused) yield item;
   return false;

@@ -201,6 +201,87 @@ describe('a step with maxRunning whose items have keys', () => {
     expect(driver.readyNames()).toEqual(['each.1']);
   });
 
+  it('gives the place of an item whose key is paused later to the other keys', () => {
+    const jobId = submitLoop('abb', 1);
+    pauseKey('a');
+    driver.pass(RETRY_INTERVAL_MS);
+    for (const name of ['each.1', 'each.2']) driver.runStep(name);
+    pauseKey('a', false);
+    expect(driver.runAll()).toEqual(['each.0']);
+    expect(driver.job(jobId).state).toBe('succeeded');
+  });
+
+  it('frees the place of a paused item that waits for its next attempt', () => {
+    const retry = {
+      maxAttempts: 2,
+      backoff: 'fixed',
+      initialMs: 60_000,
+      maxMs: 60_000,
+      jitterPercent: 0,
+      notRetriedExitCodes: [],
+      notRetriedErrors: [],
+    } as const;
+    driver.submitOne(aWorkflow(aLoop(['a', 'b'], { ...anArray(0, 1), retry })));
+    driver.runStep('each.0', 'failed');
+    expect(driver.readyNames()).toEqual([]);
+    pauseKey('a');
+    driver.pass(RETRY_INTERVAL_MS);
+    expect(driver.readyNames()).toEqual(['each.1']);
+  });
+
+  it('keeps the place of a paused item that runs, or that has a clean-up', () => {
+    const running = driver.part(submitLoop('ab', 1), 0);
+    driver.assign(driver.part(running, 0), 'w1');
+    const task = { kind: 'handler', handler: 'h', payload: '' } as const;
+    const cleaning = driver.submitOne(
+      aWorkflow(aLoop(['c', 'd'], { ...anArray(0, 1), task, cleanUpTimeoutMs: 1_000 })),
+    );
+    for (const key of 'ac') pauseKey(key);
+    driver.pass(RETRY_INTERVAL_MS);
+    expect(driver.states(running)).toBe('running: running waiting');
+    expect(driver.states(driver.part(cleaning, 0))).toBe('running: ready waiting');
+  });
+
+  describe('after a pause has given the place of an item to another', () => {
+    let jobId: JobId;
+    let resumed: JobId;
+    let finishOther: () => void;
+
+    beforeEach(() => {
+      jobId = submitLoop('abc', 1);
+      const step = driver.part(jobId, 0);
+      resumed = driver.part(step, 0);
+      pauseKey('a');
+      driver.pass(RETRY_INTERVAL_MS);
+      const attempt = driver.assign(driver.part(step, 1), 'w1');
+      finishOther = () => void driver.finish('w1', attempt);
+      pauseKey('a', false);
+      driver.command({ type: 'assignJobs', assignments: [driver.proposal(resumed, 'w1')] });
+    });
+
+    it('the resumed item waits until a place is free, and gets it before a new item', () => {
+      expect(driver.job(resumed)).toMatchObject({ state: 'waiting', waitReason: 'stepFull', attempts: [] });
+      finishOther();
+      expect(driver.readyNames()).toEqual(['each.0']);
+      expect(driver.runAll()).toEqual(['each.0', 'each.2']);
+      expect(driver.job(jobId).state).toBe('succeeded');
+    });
+
+    it('a retry by hand cannot start the resumed item as one too many', () => {
+      driver.retry(resumed);
+      driver.command({ type: 'assignJobs', assignments: [driver.proposal(resumed, 'w1')] });
+      expect(driver.job(resumed).waitReason).toBe('stepFull');
+    });
+
+    it('the free place goes to the next item if the key is paused again', () => {
+      pauseKey('a');
+      finishOther();
+      driver.runStep('each.2');
+      pauseKey('a', false);
+      expect(driver.runAll()).toEqual(['each.0']);
+    });
+  });
+
   it('gets in line behind the other jobs of a busy key, and keeps that place from a paused key', () => {
     pauseKey('a');
     driver.submitOne({ limitKey: 'b' });

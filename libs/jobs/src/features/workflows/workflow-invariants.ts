@@ -60,5 +60,7 @@ function checkParent({ parts, state, spec, jobId }: ParentEntry): void {
     'W2 a parent that runs waits for something',
     () => jobId,
   );
-  assert(live.size <= (spec.array?.maxRunning || Infinity), 'W3 an array keeps to its maxRunning', () => jobId);
+  // An item with a paused key gives up its place, but keeps its job.
+  const placed = takesKeyFromItem(spec) ? states.counts.running : live.size;
+  assert(placed <= (spec.array?.maxRunning || Infinity), 'W3 an array keeps to its maxRunning', () => jobId);
 }

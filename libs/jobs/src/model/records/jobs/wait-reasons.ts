@@ -16,6 +16,7 @@ export const waitReason = word(
   'valueStore',
   'stoppedHandler',
   'select',
+  'stepFull',
 );
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
@@ -42,6 +43,7 @@ const WAITS: Readonly<Record<WaitReason, WaitProperties>> = {
   valueStore: { endTime: 'always', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: false },
   overlap: { endTime: 'never', canExpire: true, outlastsNewDelay: true, waitsOnlyForKey: false },
   uniqueKey: { endTime: 'never', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: true },
+  stepFull: { endTime: 'never', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: false },
   scheduleRun: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   sleep: { endTime: 'always', canExpire: false, outlastsNewDelay: false, waitsOnlyForKey: false },
   call: { endTime: 'never', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },

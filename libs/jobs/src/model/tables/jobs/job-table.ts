@@ -343,6 +343,12 @@ export class JobTable {
     this.move(job, 'waiting');
   }
 
+  /** Makes a ready item wait until its step gives it a place. */
+  waitForPlace(job: JobEntry): void {
+    job.waitReason = 'stepFull';
+    this.move(job, 'waiting');
+  }
+
   /** Makes the job wait until the stopped handlers that it follows have returned, or until `untilMs`. */
   waitForStoppedHandlers(job: JobEntry, untilMs: number): void {
     if (job.journal?.waitsFor !== undefined) job.journal = withoutWaitsFor(job.journal);

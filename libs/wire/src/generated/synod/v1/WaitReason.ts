@@ -16,6 +16,7 @@ export const WaitReason = {
   WAIT_REASON_VALUE_STORE: 'WAIT_REASON_VALUE_STORE',
   WAIT_REASON_STOPPED_HANDLER: 'WAIT_REASON_STOPPED_HANDLER',
   WAIT_REASON_SELECT: 'WAIT_REASON_SELECT',
+  WAIT_REASON_STEP_FULL: 'WAIT_REASON_STEP_FULL',
 } as const;
 
 export type WaitReason =
@@ -49,5 +50,7 @@ export type WaitReason =
   | 410
   | 'WAIT_REASON_SELECT'
   | 490
+  | 'WAIT_REASON_STEP_FULL'
+  | 560
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]
