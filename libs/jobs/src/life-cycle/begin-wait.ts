@@ -36,3 +36,10 @@ export function waitForUniqueKey(state: JobsState, entry: EntryContext, job: Job
   state.jobs.waitForUniqueKey(job);
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'uniqueKey', untilMs: 0 });
 }
+
+/** Makes a ready item wait until its step gives it a place. */
+export function waitForPlace(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  entry.transitions?.note(job, 'blocked');
+  state.jobs.waitForPlace(job);
+  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'stepFull', untilMs: 0 });
+}

@@ -1,8 +1,8 @@
 // In a step with `maxRunning` whose items have keys of their own, an item holds no place while it waits for a paused
 // key, so other items can take that place. Once the key is resumed, the step may have more jobs than places. A job that
 // would start as one too many then waits, and gets a free place before any new item does.
+import { waitForPlace } from '../../life-cycle/begin-wait.js';
 import { endWait } from '../../life-cycle/end-wait.js';
-import { emitJobEvent } from '../../model/entry-context.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -14,9 +14,7 @@ export function blockOnFullStep(state: JobsState, entry: EntryContext, job: JobE
   if (job.part === undefined) return false;
   const { parts, spec } = state.parents.of(job.part);
   if (!takesKeyFromItem(spec) || parts.states.counts.running < (spec.array?.maxRunning || Infinity)) return false;
-  entry.transitions?.note(job, 'blocked');
-  state.jobs.waitForPlace(job);
-  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'stepFull', untilMs: 0 });
+  waitForPlace(state, entry, job);
   return true;
 }
 
