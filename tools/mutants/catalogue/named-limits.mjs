@@ -134,7 +134,7 @@ export const NAMED_LIMIT_MUTANTS = [
   limitMutant(
     'named-pause-shortened',
     'a shorter timed pause of a named limit replaces a longer one',
-    FUZZED,
+    SIMULATED,
     edit(HANDLERS, 'entry.timeMs + forMs > (setup.timedPause?.untilMs ?? 0)', 'forMs > 0'),
   ),
   limitMutant(

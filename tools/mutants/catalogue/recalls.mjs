@@ -58,12 +58,15 @@ export const RECALL_MUTANTS = [
     UNDISTURBED,
     edit(RECALLS, "command.type === 'setLimitKey' || ", ''),
   ),
-  recallMutant(
-    'named-limit-answers-early',
-    'a change of a named limit is answered before the workers have answered its recalls',
-    UNDISTURBED,
-    edit(WAITER, 'if (isLimitCommand(command)) return RECALL_WAIT_MS;', ''),
-  ),
+  {
+    ...recallMutant(
+      'named-limit-answers-early',
+      'a change of a named limit is answered before the workers have answered its recalls',
+      UNDISTURBED,
+      edit(WAITER, 'if (isLimitCommand(command)) return RECALL_WAIT_MS;', ''),
+    ),
+    dies: [PREFETCH, tests('apps/coordinator', 'recall-waiter.spec')],
+  },
   recallMutant(
     'limit-recalls-nothing',
     'a prefetched job starts after its queue has got a limit',

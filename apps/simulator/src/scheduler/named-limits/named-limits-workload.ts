@@ -137,9 +137,10 @@ function changeLimit({ api, random, wait }: Scene, name: string): Promise<unknow
     await api.call('ResumeLimit', { name });
   };
   const pauseForAWhile = () => api.call('PauseLimit', { name, forMs: random.pick(PAUSES_MS) });
+  const pauseTwice = () => pauseForAWhile().then(pauseForAWhile);
   const reset = () => api.call('ResetLimit', { name });
   const remove = () => api.call('DeleteLimit', { name, force: random.chance(0.5) });
-  return random.pick([set, set, set, set, set, set, pause, pauseForAWhile, reset, remove])();
+  return random.pick([set, set, set, set, set, set, pause, pauseForAWhile, pauseTwice, reset, remove])();
 }
 
 function changeKey({ api, random }: Scene, name: string): Promise<unknown> {
