@@ -33,6 +33,7 @@ const SERVICE_FIELDS = [
   'cluster',
   'definitions',
   'jobs',
+  'limits',
   'notifications',
   'queues',
   'schedules',
