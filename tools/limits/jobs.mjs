@@ -132,10 +132,6 @@ export const JOBS = [
       ['Named limits', count(NAMED_LIMITS, 'MAX_NAMED_LIMITS')],
       ['Queues in a named limit', count(NAMED_LIMITS, 'MAX_QUEUES_PER_LIMIT')],
       ['Named limits of one queue', count(NAMED_LIMITS, 'MAX_LIMITS_PER_QUEUE')],
-      [
-        'Ready jobs of one key that can be next to start, in each queue of a named limit',
-        count(NAMED_LIMITS, 'MAX_OFFERED_PER_KEY'),
-      ],
       ["Characters in the reason for a key's pause", count(WIRE, 'KEY_PAUSE_REASON_MAX_CHARACTERS')],
       [
         'Keys of a queue whose `--rate-per-key` is refilling. At the limit, the queue starts no jobs.',

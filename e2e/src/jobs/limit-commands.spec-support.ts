@@ -60,6 +60,12 @@ export function testLimitCommands(clusterOf: () => LocalCluster): void {
     expect(await succeeds('jobs --queue letters')).toMatch(/ QUEUE +KEY .*\n.* letters +Acme /);
     expect(await succeeds(`job show ${jobIds[0]}`)).toMatch(/^limit key: +Acme$/m);
 
+    await succeeds('limit pause customer');
+    expect(await succeeds('queue resume hooks')).toBe('queue hooks is resumed, but still paused by limit customer\n');
+    expect(await succeeds('queue list')).toMatch(/^hooks +paused by limit customer /m);
+    await succeeds('limit resume customer');
+    expect(await succeeds('audit --subject queue')).toContain('resumed limit customer');
+
     expect(await synod('limit delete customer')).toMatchObject({ status: 1 });
     await succeeds('limit resume customer --key globex');
     gate.open();

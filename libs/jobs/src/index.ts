@@ -236,12 +236,7 @@ export type {
   SetLimitKey,
 } from './model/commands/limit-commands.js';
 export { isLimitCommand } from './model/commands/limit-commands.js';
-export {
-  MAX_LIMITS_PER_QUEUE,
-  MAX_NAMED_LIMITS,
-  MAX_OFFERED_PER_KEY,
-  MAX_QUEUES_PER_LIMIT,
-} from './model/records/queues/limit.js';
+export { MAX_LIMITS_PER_QUEUE, MAX_NAMED_LIMITS, MAX_QUEUES_PER_LIMIT } from './model/records/queues/limit.js';
 export type { LimitRecord, LimitSettings } from './model/records/queues/limit.js';
 export type { LimitsView, SharedLimit } from './features/limits/limits-view.js';
 export type { KeySettingsView, StartBlock } from './features/queues/queue-keys-view.js';

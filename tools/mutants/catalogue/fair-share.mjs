@@ -97,7 +97,7 @@ export const FAIR_SHARE_MUTANTS = [
     id: 'p22-key-token-wakes-nothing',
     title: 'jobs stay blocked after their key has gained a token',
     quietBecause: 'no key uses up its tokens',
-    edits: [edit('libs/jobs/src/state-machine/fire-timers.ts', 'limiter?.settleKey(bucket.key);', '')],
+    edits: [edit('libs/jobs/src/state-machine/fire-timers.ts', 'settleKey(state, entry, limiter, bucket.key);', '')],
     ...RATES,
   }),
   mutant({

@@ -62,7 +62,7 @@ export const KEY_SETTINGS_MUTANTS = [
   keyMutant(
     'key-change-moves-no-jobs',
     "a change to a key's settings takes effect only when one of its jobs next changes",
-    edit(queues('key-setup-table.ts'), 'return limiter.settleKey(key);', 'return 0;'),
+    edit('libs/jobs/src/features/queues/key-handlers.ts', 'settleKey(state, entry, limiter, limitKey);', ''),
   ),
   keyMutant(
     'key-pause-without-timer',

@@ -66,7 +66,11 @@ export const NAMED_LIMIT_MUTANTS = [
     'join-settles-no-other-queue',
     'the other queues of a named limit offer the same jobs after a queue has joined or left',
     FUZZED,
-    edit(queues('limit-table.ts'), 'for (const member of staying) for (const key of keys) member.settleKey(key);', ''),
+    edit(
+      queues('limit-table.ts'),
+      'for (const member of staying) for (const key of keys) member.keys?.settle(key);',
+      '',
+    ),
   ),
   limitMutant(
     'start-settles-no-other-queue',

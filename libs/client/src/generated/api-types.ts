@@ -1668,6 +1668,11 @@ export interface Queue {
   readonly windowEndMs: number | undefined;
   /** The named limits that the queue is in (see LimitService), sorted by name. */
   readonly limits: readonly string[];
+  /**
+   * The first of those limits that is paused, and so keeps the queue's jobs from starting. Unset if there is
+   * none.
+   */
+  readonly pausedByLimit: string | undefined;
 }
 
 /** One limit key of a queue or of a named limit, with its settings and its jobs. */

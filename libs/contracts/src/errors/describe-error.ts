@@ -273,6 +273,7 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'tooManyLimits':
     case 'queueInTooManyLimits':
     case 'limitHasKeySettings':
+    case 'limitIsPaused':
     case 'limitNotCovered':
       return describeLimitRefusal(refusal);
     case 'tooManyQueues':

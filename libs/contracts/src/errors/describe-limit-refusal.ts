@@ -3,7 +3,13 @@ import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription } from '@synod/wire';
 import { status } from './status.js';
 
-type LimitCode = 'limitUnknown' | 'tooManyLimits' | 'queueInTooManyLimits' | 'limitHasKeySettings' | 'limitNotCovered';
+type LimitCode =
+  | 'limitUnknown'
+  | 'tooManyLimits'
+  | 'queueInTooManyLimits'
+  | 'limitHasKeySettings'
+  | 'limitIsPaused'
+  | 'limitNotCovered';
 
 /** Describes a refusal that concerns a named limit. */
 export function describeLimitRefusal(
@@ -38,6 +44,13 @@ export function describeLimitRefusal(
           `end: list them with \`synod limit keys ${refusal.name}\`, and if they may go, run ` +
           `\`synod limit delete ${refusal.name} --force\`.`,
         { metadata: { name: refusal.name, count: String(refusal.count) } },
+      );
+    case 'limitIsPaused':
+      return status(
+        'LIMIT_PAUSED',
+        `Limit ${refusal.name} is paused, and pruning it would start its jobs: first resume it, or run ` +
+          `\`synod limit delete ${refusal.name}\`.`,
+        { metadata: { name: refusal.name } },
       );
     case 'limitNotCovered':
       return status(

@@ -37,7 +37,7 @@ export function decodedBytesOf(state: JobsState, command: Command): number {
 /** Returns how many of a queue's jobs a change of one key's settings can offer or withdraw. */
 function movedJobs(state: JobsState, queue: string, limitKey: string): number {
   const keys = state.queues.find(queue)?.keys;
-  return keys === undefined ? 0 : Math.min(keys.loadOf(limitKey)?.ready ?? 0, keys.maxOffered, MAX_MOVED_JOBS);
+  return Math.min(keys?.loadOf(limitKey)?.ready ?? 0, MAX_MOVED_JOBS);
 }
 
 /** Splits reports, in their order, into chunks that each end with the report that takes them to `maxBytes`. */

@@ -5,6 +5,7 @@ import type { JobEntry } from '../model/storage/job-entry.js';
 import { fireWaitTimer } from '../life-cycle/journal-waits.js';
 import type { KeyBucket } from '../model/tables/queues/key-rates.js';
 import { KeySetup } from '../model/tables/queues/key-setup.js';
+import type { Limiter } from '../model/tables/queues/limiter.js';
 import type { QueueSetup } from '../model/tables/queues/queue-setup.js';
 import { budgetFor } from '../model/entry-budget.js';
 import type { EntryContext } from '../model/entry-context.js';
@@ -17,6 +18,7 @@ import { cleanUpEndMs } from '../model/records/journals/journal.js';
 import { endTimedLimitPause } from '../features/limits/handlers.js';
 import { endTimedPause } from '../features/queues/handlers.js';
 import { endTimedKeyPause } from '../features/queues/key-handlers.js';
+import { settleKey } from '../features/queues/settle-key.js';
 import { fireJobTimer } from '../life-cycle/job-timer.js';
 import { isCleaningUp } from '../model/records/jobs/phase.js';
 
@@ -169,9 +171,9 @@ function fireQueueTimer(state: JobsState, entry: EntryContext, timed: Timed): vo
     case 'keyBucket': {
       const bucket = timed as KeyBucket;
       entry.subject = `queue ${bucket.queue}`;
-      const limiter = state.limiterOf(bucket.queue);
-      limiter?.rates?.refill(bucket, entry.timeMs);
-      limiter?.settleKey(bucket.key);
+      const limiter = state.limiterOf(bucket.queue) as Limiter;
+      limiter.rates?.refill(bucket, entry.timeMs);
+      settleKey(state, entry, limiter, bucket.key);
       break;
     }
     case 'schedule':

@@ -404,6 +404,14 @@ describe('explanation of a job that does not run', () => {
     ]);
   });
 
+  it("says that no worker matches the job that holds up a key's later jobs", () => {
+    const scene = new Scene();
+    scene.setQueue({ maxRunningPerKey: 1 });
+    const stuck = scene.submitOne({ limitKey: 'acme', workerLabels: { zone: 'none' } });
+    const jobId = scene.submitOne({ limitKey: 'acme' });
+    expect(scene.explain(jobId)?.summary).toContain(`no worker matches the first, ${stuck}`);
+  });
+
   it('names a full named limit, and only those of its holders that the caller may read', () => {
     const scene = new Scene();
     scene.setLimit('customer', { queues: ['default', 'mail', 'payroll'], maxRunningPerKey: 2 });

@@ -1,5 +1,5 @@
 import type { JobRecord, JobsView, ReadyBefore, ReadyPlace } from '@synod/jobs';
-import { isPauseBlock, isPaused, workerFits } from '@synod/jobs';
+import { isPauseBlock, isPaused, specToPlace, workerFits } from '@synod/jobs';
 import { isKeyLimited, limitersOf, roomOfLimiter } from './limiters.js';
 import type { PendingReason } from './pending-reason.js';
 import { shareText, turnText } from './sharing-texts.js';
@@ -34,7 +34,7 @@ export function orderReasons(
   const inQueue = before > 0 && isScarce ? [aheadInQueue(job, place, before)] : [];
   const found = [
     ...inQueue,
-    ...aheadInKey(place),
+    ...aheadInKey(view, job, place),
     ...aheadInLimits(view, job, place),
     ...aheadAtWorkers(view, job, place, opened, availability, inQueue.length > 0),
     ...aheadByShare(view, job, place, availability),
@@ -89,10 +89,13 @@ function aheadInQueue({ spec }: JobRecord, { classesBefore, key }: ReadyPlace, b
   return { message: comeBefore(before, `in queue ${spec.queue}`), highestPriority };
 }
 
-function aheadInKey({ key }: ReadyPlace): Ahead[] {
+function aheadInKey(view: JobsView, { spec }: JobRecord, { key }: ReadyPlace): Ahead[] {
   if (key?.highestPriority === undefined) return [];
   const { before, limitKey, highestPriority } = key;
-  return [{ message: comeBefore(before, `with the limit key ${limitKey}`), highestPriority }];
+  const first = view.queueKeys.load(spec.queue, limitKey).next;
+  const isStuck = first && !view.workers().some((it) => it.state === 'online' && workerFits(it, specToPlace(first)));
+  const stuck = isStuck ? `, and no worker matches the first, ${first.jobId}` : '';
+  return [{ message: comeBefore(before, `with the limit key ${limitKey}`) + stuck, highestPriority }];
 }
 
 /** Finds the jobs of other queues that come first, and would use up a named limit, overall or for the job's key. */

@@ -46,6 +46,12 @@ export const QUEUE_ERRORS = {
     meaning: 'There is no named limit with this name.',
     action: 'Check its name with `synod limit list`, or create it with `synod limit set`.',
   },
+  LIMIT_PAUSED: {
+    status: 'FAILED_PRECONDITION',
+    retry: 'no',
+    meaning: "A named limit can't be pruned while it is paused, because its jobs would start.",
+    action: 'Resume it first, or delete it with `synod limit delete`.',
+  },
   TOO_MANY_LIMITS: {
     status: 'RESOURCE_EXHAUSTED',
     retry: 'no',

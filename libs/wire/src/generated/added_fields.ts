@@ -759,6 +759,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "Queue.keptFailed",
   "Queue.keptSucceeded",
   "Queue.limits",
+  "Queue.pausedByLimit",
   "Queue.pausedUntilMs",
   "Queue.readyByPriority",
   "Queue.readyWithPriority",

@@ -1964,6 +1964,7 @@ export interface ReadQueue {
   readonly readyByPriority: Readonly<Record<string, number>>;
   readonly windowEndMs: number | undefined;
   readonly limits: readonly (string)[];
+  readonly pausedByLimit: string | undefined;
 }
 
 export function readQueue(wire: WireQueue): ReadQueue {
@@ -1993,6 +1994,7 @@ export function readQueue(wire: WireQueue): ReadQueue {
     readyByPriority: wire.readyByPriority,
     windowEndMs: wire.windowEndMs === undefined ? undefined : Number(wire.windowEndMs),
     limits: wire.limits,
+    pausedByLimit: wire.pausedByLimit,
   };
 }
 
@@ -5170,6 +5172,7 @@ export interface GivenQueue {
   readonly readyByPriority?: Readonly<Record<string, number>> | undefined;
   readonly windowEndMs?: number | string | undefined;
   readonly limits?: readonly (string)[] | undefined;
+  readonly pausedByLimit?: string | undefined;
 }
 
 export function writeQueue(given: GivenQueue): WireQueueInput {
@@ -5199,6 +5202,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     readyByPriority: given.readyByPriority,
     windowEndMs: given.windowEndMs,
     limits: given.limits,
+    pausedByLimit: given.pausedByLimit,
   };
 }
 

@@ -1006,6 +1006,11 @@ const schema: unknown = {
                   "oneof": [
                     "windowEndMs"
                   ]
+                },
+                "_pausedByLimit": {
+                  "oneof": [
+                    "pausedByLimit"
+                  ]
                 }
               },
               "fields": {
@@ -1149,6 +1154,13 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 400
+                },
+                "pausedByLimit": {
+                  "type": "string",
+                  "id": 401,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

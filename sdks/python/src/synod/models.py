@@ -2889,6 +2889,9 @@ class Queue:
     """When the present window of a rate with fixed windows ends. Unset if no window is open."""
     limits: Sequence[str] = dataclasses.field(default_factory=list)
     """The named limits that the queue is in (see LimitService), sorted by name."""
+    paused_by_limit: str | None = None
+    """The first of those limits that is paused, and so keeps the queue's jobs from starting. Unset if there
+    is none."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

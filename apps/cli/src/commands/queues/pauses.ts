@@ -54,13 +54,22 @@ async function pauseKey(session: CliSession, scope: Scope, limitKey: string, opt
   );
 }
 
+/** Reads the state afterwards, because a named limit may keep a queue or its key paused. */
 export async function resume(session: CliSession, scope: Scope, { key: limitKey }: KeyFlags): Promise<void> {
+  const client = clientOf(session, scope);
   const shown = { ...nameField(scope), paused: false };
   if (limitKey === undefined) {
-    await clientOf(session, scope).resume(scope.name);
-    await session.show(shown, () => `${scopeText(scope)} is active\n`);
+    await client.resume(scope.name);
+    const { pausedByLimit } = await read(session, scope);
+    await session.show(shown, () => `${scopeText(scope)} is ${resumedText(pausedByLimit)}\n`);
   } else {
-    await clientOf(session, scope).resumeKey(scope.name, limitKey);
-    await session.show({ ...shown, limitKey }, (key) => `${keyText(scope, key)} is active\n`);
+    await client.resumeKey(scope.name, limitKey);
+    const { blockedBy, blockingLimit } = await client.getKey(scope.name, limitKey);
+    const pausedByLimit = blockedBy === 'keyPaused' ? blockingLimit : undefined;
+    await session.show({ ...shown, limitKey }, (key) => `${keyText(scope, key)} is ${resumedText(pausedByLimit)}\n`);
   }
+}
+
+function resumedText(pausedByLimit: string | undefined): string {
+  return pausedByLimit === undefined ? 'active' : `resumed, but still paused by limit ${pausedByLimit}`;
 }

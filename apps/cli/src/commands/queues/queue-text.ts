@@ -5,12 +5,13 @@ import { localTime } from '../../output/times.js';
 /** One line of `queue show` or `limit show`. */
 export type Field = readonly [name: string, value: string];
 
-export type State = Pick<Queue, 'paused' | 'pausedUntilMs'> & Partial<Pick<Queue, 'jobsToReindex'>>;
+export type State = Pick<Queue, 'paused' | 'pausedUntilMs'> & Partial<Pick<Queue, 'jobsToReindex' | 'pausedByLimit'>>;
 
 /** Describes the state of a queue, a named limit or a limit key. */
-export function stateOf({ paused, pausedUntilMs, jobsToReindex }: State): string {
+export function stateOf({ paused, pausedUntilMs, pausedByLimit, jobsToReindex }: State): string {
   if (paused) return 'paused';
   if (pausedUntilMs !== undefined) return `paused until ${localTime(pausedUntilMs)}`;
+  if (pausedByLimit !== undefined) return `paused by limit ${pausedByLimit}`;
   return jobsToReindex === undefined ? 'active' : 'reindexing';
 }
 

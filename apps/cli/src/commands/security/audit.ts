@@ -113,5 +113,7 @@ function auditEventText({ subject, target, action, detail, count }: AuditRecord)
   if (action === 'delivered') return `delivered ${counted(count, 'request', 'requests')} to the webhook of ${target}`;
   if (action === 'requested')
     return `asked for ${detail}${target && ` of ${target}`}${count > 1 ? `, ${count} times` : ''}`;
-  return `${action} ${subject}${target && ` ${target}`}${detail && `: ${detail}`}`;
+  // A named limit is recorded among the queues, as `limit NAME`.
+  const object = subject === 'queue' && target.startsWith('limit ') ? target : `${subject}${target && ` ${target}`}`;
+  return `${action} ${object}${detail && `: ${detail}`}`;
 }

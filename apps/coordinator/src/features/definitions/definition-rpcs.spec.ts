@@ -335,11 +335,11 @@ describe('named limits', () => {
     await expect(applyOne(limit('e', 'mail'))).rejects.toThrow(problem || 'no problem was predicted');
   });
 
-  it('a plan refuses to prune a limit with a paused key, and warns that a paused limit stays', async () => {
+  it('a plan refuses to prune a limit that is paused, or has a paused key', async () => {
     await apply(limit('a', 'mail'), { ...limit('b', 'mail'), paused: true });
     state.apply({ type: 'pauseLimitKey', name: 'a', limitKey: 'acme', paused: true, reason: '' });
     expect(await plan([], { pruneSet: 'red', allowEmpty: true })).toMatchObject([
-      { name: 'b', problem: '', warnings: [expect.stringContaining('stays paused')] },
+      { name: 'b', problem: expect.stringContaining('is paused') as string },
       { name: 'a', problem: expect.stringContaining('synod limit') as string },
     ]);
   });

@@ -1,5 +1,5 @@
 import { inOrderOfRoom, type OrderedLimit } from '@synod/contracts';
-import { isPaused, MAX_LIMITS_PER_QUEUE, NAMED_LIMITS_LEVEL } from '@synod/jobs';
+import { MAX_LIMITS_PER_QUEUE, NAMED_LIMITS_LEVEL } from '@synod/jobs';
 import type { CommandRefusal, DefinitionCommand, JobsView, SetLimit } from '@synod/jobs';
 
 /** Knows what carrying out a plan does to named limits. */
@@ -27,24 +27,12 @@ export class FutureLimits {
 
   /** Deletions come last, so they make no room for a queue. */
   refusalOf(command: DefinitionCommand): CommandRefusal | undefined {
-    if (command.type === 'deleteLimit') {
-      return this.isPaused(command.name) ? undefined : this.view.limits.refusalOf(command);
-    }
+    if (command.type === 'deleteLimit') return this.view.limits.refusalOfPruning(command.name);
     if (command.type !== 'setLimit') return undefined;
     if (this.view.featureLevel < NAMED_LIMITS_LEVEL) {
       return { code: 'featureLevelTooLow', level: this.view.featureLevel, needed: NAMED_LIMITS_LEVEL };
     }
     const queue = this.fullQueues.get(command.name);
     return queue === undefined ? undefined : { code: 'queueInTooManyLimits', queue, limit: MAX_LIMITS_PER_QUEUE };
-  }
-
-  warningsOfPruning(name: string): string[] {
-    if (!this.isPaused(name)) return [];
-    return [`it is paused, so it only loses its limits and stays paused; to remove it: synod limit delete ${name}`];
-  }
-
-  private isPaused(name: string): boolean {
-    const limit = this.view.limits.get(name);
-    return limit !== undefined && isPaused(limit);
   }
 }

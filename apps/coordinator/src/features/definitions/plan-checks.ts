@@ -107,7 +107,6 @@ export class PlanChecks {
     const ofWatchers =
       isDeletion(command) && this.maySeeNotifications ? this.targets.warningsOfDeletion({ kind, name }) : [];
     if (command.type === 'resetQueue') return [...this.warningsOfPrunedQueue(name), ...ofWatchers];
-    if (command.type === 'deleteLimit') return this.limits.warningsOfPruning(name);
     if (command.type === 'deleteNotification') {
       const unsent = this.view.notifications.outbox().filter(({ incident }) => incident.notification === name).length;
       return unsent === 0 ? [] : [`its undelivered messages (${unsent}) are deleted with it`];

@@ -1,7 +1,6 @@
 import type { Command } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
-import { withoutLimits } from '../../model/records/queues/limit.js';
 import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import { changesAtMostKey, definitionIdOf, isDeletion } from './definition-commands.js';
 import type { DefinitionCommand } from './definition-commands.js';
@@ -74,10 +73,8 @@ function refusalOf({ action, conflict, revision }: Judgement, terms: ApplyTerms)
   return terms.force && !isForeignDeletion ? undefined : { code: 'definitionConflict', conflict };
 }
 
-/** Pruning must resume nothing, so a paused queue or named limit only loses its limits. */
+/** Resetting a queue would resume it, so a paused queue that is pruned only loses its settings. */
 function keepingPause(state: JobsState, command: DefinitionCommand): Command {
-  const limit = command.type === 'deleteLimit' ? state.limits.find(command.name) : undefined;
-  if (limit?.setup.isPaused) return { type: 'setLimit', name: limit.name, settings: withoutLimits(limit) };
   if (command.type !== 'resetQueue' || state.queues.block(command.queue, state.timeMs) !== 'queuePaused')
     return command;
   return { type: 'setQueue', queue: command.queue, settings: NO_QUEUE_SETTINGS, ifRevision: undefined };

@@ -1,8 +1,8 @@
-import type { DeleteLimit, LimitCommand, PauseLimit, SetLimit } from '../../model/commands/limit-commands.js';
+import type { LimitCommand, PauseLimit, SetLimit } from '../../model/commands/limit-commands.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { MAX_LIMITS_PER_QUEUE, MAX_NAMED_LIMITS, withoutLimits } from '../../model/records/queues/limit.js';
+import { MAX_LIMITS_PER_QUEUE, MAX_NAMED_LIMITS } from '../../model/records/queues/limit.js';
 import type { LimitSettings } from '../../model/records/queues/limit.js';
 import type { LimitEntry } from '../../model/tables/queues/limit-entry.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
@@ -24,7 +24,7 @@ export function applyLimitCommand(state: JobsState, entry: EntryContext, command
       break;
     case 'resetLimit':
       resumeLimit(state, entry, limit);
-      setLimit(state, entry, limit, withoutLimits(limit));
+      setLimit(state, entry, limit, { queues: limit.queues, maxRunning: 0, maxRunningPerKey: 0 });
       break;
     case 'deleteLimit':
       deleteLimit(state, entry, limit);
@@ -36,7 +36,7 @@ export function applyLimitCommand(state: JobsState, entry: EntryContext, command
 }
 
 /** Returns why a command can't change its limit now. The commands for single keys have further checks. */
-export function refusalOfLimitCommand(state: JobsState, command: LimitCommand): CommandRefusal | undefined {
+function refusalOfLimitCommand(state: JobsState, command: LimitCommand): CommandRefusal | undefined {
   const { name } = command;
   const limit = state.limits.find(name);
   if (limit === undefined && command.type !== 'setLimit') return { code: 'limitUnknown', name };
@@ -44,7 +44,9 @@ export function refusalOfLimitCommand(state: JobsState, command: LimitCommand): 
   const revision = limit?.setup.revision ?? 0;
   if ((command.ifRevision ?? revision) !== revision) return { code: 'revisionMismatch', revision };
   if (command.type === 'setLimit') return lackOfRoom(state, limit, command);
-  return command.type === 'deleteLimit' ? refusalOfDeletion(limit as LimitEntry, command) : undefined;
+  return command.type === 'deleteLimit'
+    ? refusalOfDeletion(limit as LimitEntry, { force: command.force, isPruned: command.apply !== undefined })
+    : undefined;
 }
 
 /** Ends the limit's timed pause, if it has one. A manual pause stays. */
@@ -65,8 +67,12 @@ function lackOfRoom(state: JobsState, limit: LimitEntry | undefined, command: Se
   return queue === undefined ? undefined : { code: 'queueInTooManyLimits', queue, limit: MAX_LIMITS_PER_QUEUE };
 }
 
-/** Deleting the settings of keys resumes paused customers, so the caller has to ask for it. */
-function refusalOfDeletion({ name, setup }: LimitEntry, { force }: DeleteLimit): CommandRefusal | undefined {
+/** Deleting a limit ends its pause and the pauses of its keys, which must not happen in passing. */
+export function refusalOfDeletion(
+  { name, setup }: LimitEntry,
+  { force = false, isPruned = false },
+): CommandRefusal | undefined {
+  if (isPruned && setup.isPaused) return { code: 'limitIsPaused', name };
   const count = setup.keys.size;
   return count === 0 || force ? undefined : { code: 'limitHasKeySettings', name, count };
 }

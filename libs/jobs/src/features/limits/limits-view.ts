@@ -1,10 +1,9 @@
-import type { DeleteLimit, SetLimit } from '../../model/commands/limit-commands.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { LimitRecord } from '../../model/records/queues/limit.js';
 import { keySettingsView } from '../queues/queue-keys-view.js';
 import type { KeySettingsView } from '../queues/queue-keys-view.js';
-import { refusalOfLimitCommand } from './handlers.js';
+import { refusalOfDeletion } from './handlers.js';
 
 /** What the planner reads of a named limit. It is valid until the next log entry. */
 export interface SharedLimit {
@@ -26,8 +25,8 @@ export interface LimitsView {
   /** Returns how many more jobs a limit allows to start, or Infinity. */
   room(name: string): number;
   readonly keys: KeySettingsView;
-  /** Returns why the command would be refused now, whoever sends it. */
-  refusalOf(command: SetLimit | DeleteLimit): CommandRefusal | undefined;
+  /** Returns why pruning the limit would be refused now. */
+  refusalOfPruning(name: string): CommandRefusal | undefined;
 }
 
 /** Creates the view. `state` is a function because installing a snapshot replaces the state object. */
@@ -43,6 +42,9 @@ export function limitsView(state: () => JobsState): LimitsView {
     ofQueue: (queue) => state().queues.find(queue)?.limits ?? [],
     room: (name) => find(name)?.room(state().timeMs) ?? Infinity,
     keys: keySettingsView(find),
-    refusalOf: (command) => refusalOfLimitCommand(state(), command),
+    refusalOfPruning(name) {
+      const limit = find(name);
+      return limit && refusalOfDeletion(limit, { isPruned: true });
+    },
   };
 }

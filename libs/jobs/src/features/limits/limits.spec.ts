@@ -2,7 +2,7 @@ import { restoreJobsStateMachine } from '../../index.js';
 import type { Command } from '../../model/commands/commands.js';
 import type { JobId } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
-import { MAX_LIMITS_PER_QUEUE, MAX_OFFERED_PER_KEY } from '../../model/records/queues/limit.js';
+import { MAX_LIMITS_PER_QUEUE } from '../../model/records/queues/limit.js';
 import type { LimitSettings } from '../../model/records/queues/limit.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
 import { RateDriver } from '../queues/key-rates.spec-support.js';
@@ -156,12 +156,14 @@ describe('a named limit', () => {
     expect([...driver.machine.records()].filter(({ key }) => /^(q|qk|l)\//.test(key))).toEqual([]);
   });
 
-  it('only loses its limits if it is pruned while it is paused', () => {
+  it('is not pruned while it is paused', () => {
     const apply = { set: 'shop', force: false, pausesQueue: true };
     const settings = { queues: ['mail'], maxRunning: 1, maxRunningPerKey: 0 };
     driver.command({ type: 'setLimit', name, settings, apply });
-    driver.command({ type: 'deleteLimit', name, force: false, apply });
-    expect(driver.machine.limits.get(name)).toMatchObject({ paused: true, settings: { ...settings, maxRunning: 0 } });
+    expect(driver.command({ type: 'deleteLimit', name, force: false, apply })).toMatchObject({
+      refusal: { code: 'limitIsPaused', name },
+    });
+    expect(driver.machine.limits.get(name)).toMatchObject({ paused: true, settings });
   });
 
   it('refuses a queue that is already in as many limits as it can be', () => {
@@ -239,12 +241,27 @@ describe('one key of a named limit', () => {
     expect(driver.startAll()).toBe('abaa');
   });
 
-  it('has a bounded number of offered jobs in each queue, and the others do not count as waiting for their key', () => {
+  it('has all its jobs offered while nothing limits it, so that none waits behind jobs without a worker', () => {
+    driver.setLimit({ maxRunning: 50 });
+    driver.submit(...Array.from({ length: 1_500 }, () => aSpec({ queue: 'mail', limitKey: 'a' })));
+    expect(driver.machine.readyCount()).toBe(1_500);
+  });
+
+  it('is paused and resumed in slices in a queue where it has too many jobs to move at once', () => {
+    driver = new LimitDriver({ maxJobsPerSlice: 1 });
+    const finishIndexing = () => {
+      while (driver.machine.queueBlock('mail') === 'queueReindexing') driver.pass(0);
+    };
     driver.setLimit({});
-    driver.submit(...Array.from({ length: MAX_OFFERED_PER_KEY + 5 }, () => aSpec({ queue: 'mail', limitKey: 'a' })));
-    expect(driver.machine.readyCount()).toBe(MAX_OFFERED_PER_KEY);
-    expect(driver.machine.queue('mail')?.waitingForKey).toBe(0);
-    driver.pauseKey('a');
-    expect(driver.machine.queue('mail')?.waitingForKey).toBe(MAX_OFFERED_PER_KEY + 5);
+    driver.submitTo('mail', `${'a'.repeat(40)}b`);
+    driver.submitTo('webhooks', 'ac');
+    driver.pauseKey('a', { forMs: 1_000 });
+    expect(driver.machine.queueBlock('mail')).toBe('queueReindexing');
+    expect(driver.startAll()).toBe('c');
+    finishIndexing();
+    expect(driver.startAll()).toBe('b');
+    driver.pass(1_000);
+    finishIndexing();
+    expect(driver.startAll()).toBe('a'.repeat(41));
   });
 });

@@ -10,6 +10,7 @@ import type { KeySettings, KeySetup } from '../../model/tables/queues/key-setup.
 import type { Limiter } from '../../model/tables/queues/limiter.js';
 import type { QueueSetup } from '../../model/tables/queues/queue-setup.js';
 import { copyOfRate } from './copy-settings.js';
+import { settleKey } from './settle-key.js';
 
 type KeyCommand = QueueKeyCommand | LimitKeyCommand;
 
@@ -32,13 +33,16 @@ export function changeKey(state: JobsState, entry: EntryContext, limiter: Limite
   if (refusal !== undefined) return { type: 'refused', refusal };
   const after = changedSettings(state, entry, before, command);
   state.keySetups.set(limiter, limitKey, after, entry.timeMs);
+  settleKey(state, entry, limiter, limitKey);
   return { type: 'queueChanged', revision: after.revision };
 }
 
 /** Ends a key's timed pause, and leaves a manual pause. Returns how many of the key's jobs may start now. */
 export function endTimedKeyPause(state: JobsState, entry: EntryContext, { queue, key, settings }: KeySetup): number {
   entry.subject = `queue ${queue}`;
-  return state.keySetups.set(state.limiterOf(queue) as Limiter, key, withoutTimedPause(settings), entry.timeMs);
+  const limiter = state.limiterOf(queue) as Limiter;
+  state.keySetups.set(limiter, key, withoutTimedPause(settings), entry.timeMs);
+  return settleKey(state, entry, limiter, key);
 }
 
 /** Returns a refusal if a queue with these settings would no longer track the keys that have settings of their own. */

@@ -59,7 +59,7 @@ export function checkQueues(state: JobsState): void {
 
 /** Counts the queue's ready jobs that the planner is not offered, because they are parked or not indexed yet. */
 export function countWithheld({ jobs }: JobsState, entry: QueueEntry): number {
-  let count = entry.keys?.parkedCount ?? 0;
+  let count = entry.keys?.waiting ?? 0;
   if (entry.unindexed === undefined) return count;
   for (const handle of entry.readyOrActive.ascending()) {
     const job = jobs.store.peek(handle);
@@ -105,7 +105,6 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
   }
   const groups = new Map(keys.groups());
   assert(groups.size === counted.size, 'J11 the groups are those of the jobs', () => queue);
-  let parkedCount = 0;
   let waiting = 0;
   for (const [key, { active, open, parked }] of counted) {
     const at = () => `${queue} ${key}`;
@@ -114,8 +113,7 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
     assert(group.parked.size === parked.length, 'J11 parked jobs are counted', at);
     const knowsClasses = [...open, ...parked].every((job) => keys.classes.of(job.handle) === job.classKey);
     assert(knowsClasses, 'J11 a group knows the classes of its jobs', at);
-    const keyRoom = keys.room(key, active);
-    const room = Math.min(keyRoom, keys.maxOffered);
+    const room = keys.room(key, active);
     assert(open.length <= room, 'J11 no more jobs of a key are open than may start', at);
     assert(parked.length === 0 || open.length === room, 'J11 a job of a key is parked only when it must be', at);
     for (const waits of parked) {
@@ -125,8 +123,7 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
         at,
       );
     }
-    parkedCount += parked.length;
-    waiting += Math.max(0, open.length + parked.length - keyRoom);
+    waiting += parked.length;
   }
-  assert(parkedCount === keys.parkedCount && waiting === keys.waiting, 'J11 parked jobs are counted', () => queue);
+  assert(waiting === keys.waiting, 'J11 parked jobs are counted', () => queue);
 }

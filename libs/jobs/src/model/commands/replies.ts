@@ -200,6 +200,8 @@ const commandRefusal = choice('code', {
   queueInTooManyLimits: record({ code: only('queueInTooManyLimits'), queue: text, limit: count }),
   /** The named limit can't be deleted without force, because `count` of its keys have settings. */
   limitHasKeySettings: record({ code: only('limitHasKeySettings'), name: text, count }),
+  /** The named limit can't be pruned, because that would end its pause. */
+  limitIsPaused: record({ code: only('limitIsPaused'), name: text }),
   /** The named limit has a queue that the caller's token doesn't cover. That queue's name is not revealed. */
   limitNotCovered: record({ code: only('limitNotCovered'), name: text }),
   /** The queue has `unfinished` jobs, and `adding` more would exceed its `maxUnfinished`, which is `limit`. */

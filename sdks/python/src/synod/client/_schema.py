@@ -1061,6 +1061,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "ready_by_priority": Field("readyByPriority", "int32", is_map=True),
         "window_end": Field("windowEndMs", "time", has_presence=True),
         "limits": Field("limits", "string", is_list=True),
+        "paused_by_limit": Field("pausedByLimit", "string", has_presence=True),
     },
     "Limit": {
         "name": Field("name", "string"),

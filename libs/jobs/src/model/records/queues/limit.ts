@@ -10,11 +10,6 @@ export const MAX_NAMED_LIMITS = 1_000;
 /** Each start and each end of a job visits all queues of its limits, so both numbers are small. */
 export const MAX_LIMITS_PER_QUEUE = 4;
 export const MAX_QUEUES_PER_LIMIT = 32;
-/**
- * The most ready jobs of one key that a queue in a named limit offers the planner at once. It bounds the work of pausing
- * a key, which withdraws the offered jobs from all queues in one command.
- */
-export const MAX_OFFERED_PER_KEY = 1_000;
 
 export const limitSettings = record({
   /** Sorted, without duplicates. */
@@ -38,9 +33,4 @@ export interface LimitRecord extends SetupStatus {
   readonly running: number;
   /** The number of keys that have limits of their own or are paused. */
   readonly configuredKeys: number;
-}
-
-/** Returns the settings of a limit that has these queues, and limits nothing. */
-export function withoutLimits({ queues }: Pick<LimitSettings, 'queues'>): LimitSettings {
-  return { queues, maxRunning: 0, maxRunningPerKey: 0 };
 }

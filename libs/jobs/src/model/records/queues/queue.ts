@@ -97,6 +97,8 @@ export interface QueueRecord extends SetupStatus {
   readonly settings: QueueSettings;
   /** The names of the named limits that the queue is in, sorted. Absent if there are none. */
   readonly limits?: readonly string[];
+  /** The first of those limits that has a manual or a timed pause. Absent if there is none. */
+  readonly pausedByLimit?: string;
   /**
    * The queue's jobs, counted by job state. A running workflow or array is represented by its child jobs. Finished jobs
    * that have moved to the on-disk history are not counted.

@@ -4,7 +4,6 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import { endOfPriority, isAssignedFirst } from '../../storage/ordered-jobs.js';
 import type { ReadyOrder } from '../../storage/ordered-jobs.js';
 import { ShardedMap } from '../../../collections/sharded-map.js';
-import { MAX_OFFERED_PER_KEY } from '../../records/queues/limit.js';
 import { JobClasses } from './job-classes.js';
 import type { KeyIndex, KeyLoad } from './key-loads.js';
 import type { LimitEntry } from './limit-entry.js';
@@ -31,10 +30,8 @@ class KeyGroup {
    * for the group's `limitKey` leave room for.
    */
   readonly open: ReadyList;
-  /** The group's other ready jobs. */
+  /** The ready jobs that can't start yet, because this group's `limitKey` has reached a limit or is paused. */
   readonly parked: ReadyList;
-  /** How many of the parked jobs the key has no room for. The rest are only beyond `MAX_OFFERED_PER_KEY`. */
-  waiting = 0;
 
   constructor(
     readonly key: string,
@@ -67,16 +64,18 @@ const MAX_SCANNED_KEYS = 10_000;
 export class KeyGroups implements KeyIndex {
   private readonly byKey = new ShardedMap<KeyGroup>();
   readonly classes: JobClasses;
-  /** The number of ready jobs that the planner is not offered. */
-  parkedCount = 0;
-  /** The number of ready jobs that can't start because their `limitKey` has reached a limit or is paused. */
-  waiting = 0;
+  private parkedCount = 0;
 
   constructor(
     private readonly queue: GroupedQueue,
     private readonly lists: ReadyLists,
   ) {
     this.classes = new JobClasses(lists.classIds);
+  }
+
+  /** The number of ready jobs in the queue that can't start because their `limitKey` has reached a limit. */
+  get waiting(): number {
+    return this.parkedCount;
   }
 
   /** Whether a ready job can't be assigned, because other jobs use up a limit for its `limitKey`. */
@@ -89,7 +88,7 @@ export class KeyGroups implements KeyIndex {
   statusOf(key: string): KeyStatus {
     if (this.isPaused(key)) return 'paused';
     const group = this.byKey.get(key);
-    return (group?.open.size ?? 0) < Math.min(this.room(key, group?.active ?? 0), this.maxOffered) ? 'open' : 'full';
+    return (group?.open.size ?? 0) < this.room(key, group?.active ?? 0) ? 'open' : 'full';
   }
 
   /** Describes how the limits for its `limitKey` block a job. Returns undefined if they don't block the job. */
@@ -171,11 +170,7 @@ export class KeyGroups implements KeyIndex {
     const group = this.byKey.get(key);
     if (group === undefined) return 0;
     const { open, parked } = group;
-    const keyRoom = this.room(key, group.active);
-    const waiting = Math.max(0, open.size + parked.size - keyRoom);
-    this.waiting += waiting - group.waiting;
-    group.waiting = waiting;
-    const room = Math.min(keyRoom, this.maxOffered);
+    const room = this.room(key, group.active);
     // While a queue is re-indexed, a key's running jobs may be counted after its ready jobs.
     while (open.size > room) this.parkLast(group);
     while (parked.size > 0) {
@@ -189,6 +184,14 @@ export class KeyGroups implements KeyIndex {
     }
     if (group.isEmpty) this.byKey.delete(key);
     return open.size;
+  }
+
+  /** Returns how many jobs `settle` would offer or withdraw, after a change in the key's room. */
+  movesToSettle(key: string): number {
+    const group = this.byKey.get(key);
+    if (group === undefined) return 0;
+    const { open, parked, active } = group;
+    return Math.abs(Math.min(this.room(key, active), open.size + parked.size) - open.size);
   }
 
   /** Yields each `limitKey` with the jobs that have it. */
@@ -216,11 +219,6 @@ export class KeyGroups implements KeyIndex {
   /** Returns how many more jobs with this key may start, while `active` of them are running in this queue. */
   room(key: string, active: number): number {
     return Math.min(roomOfKey(this.queue, key, active), this.roomInLimits(key));
-  }
-
-  /** The most jobs of one key that the planner is offered at once. */
-  get maxOffered(): number {
-    return this.queue.limits.length === 0 ? Infinity : MAX_OFFERED_PER_KEY;
   }
 
   private isPaused(key: string): boolean {

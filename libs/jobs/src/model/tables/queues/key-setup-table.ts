@@ -17,12 +17,8 @@ export class KeySetupTable {
     private readonly timers: TimerIndex,
   ) {}
 
-  /**
-   * Replaces a key's settings and applies them to its jobs. A key without limits or a pause is not stored. Returns how
-   * many of the key's jobs the planner is now offered.
-   */
-  set(limiter: Limiter, key: string, settings: KeySettings, timeMs: number): number {
-    const { setup, rates } = limiter;
+  /** Replaces a key's settings. The caller must then settle the key. A key without limits or a pause is not stored. */
+  set({ setup, rates }: Limiter, key: string, settings: KeySettings, timeMs: number): void {
     assert(setup !== undefined && rates !== undefined, 'J11 only a queue that tracks its keys has their settings');
     const formerRate = setup.rateOfKey(key);
     const known = setup.keys.at({ key });
@@ -39,7 +35,6 @@ export class KeySetupTable {
     }
     // Converting a bucket drops a partly earned token, so repeating the same rate must leave the bucket alone.
     if (!keyLimits.fields.rate.equal(formerRate, setup.rateOfKey(key))) rates.changeRateOfKey(key, formerRate, timeMs);
-    return limiter.settleKey(key);
   }
 
   /** Removes the settings of all keys of a named limit that is being deleted. */

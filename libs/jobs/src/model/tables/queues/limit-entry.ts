@@ -63,10 +63,9 @@ export class LimitEntry implements Limiter {
     if (key !== undefined) this.runningByKey.add(key, change);
   }
 
-  settleKey(key: string): number {
-    let offered = 0;
-    for (const member of this.members) offered += member.settleKey(key);
-    return offered;
+  /** Applies a small change in a key's room to its ready jobs in all queues. */
+  settleKey(key: string): void {
+    for (const member of this.members) member.keys?.settle(key);
   }
 
   toRecord(timeMs: number): LimitRecord {

@@ -94,7 +94,7 @@ export class LimitTable {
     limit.members = after;
     const staying = after.filter((member) => before.includes(member));
     const keys = new Set([...leaving, ...joining].flatMap((member) => member.runningKeys().map(([key]) => key)));
-    for (const member of staying) for (const key of keys) member.settleKey(key);
+    for (const member of staying) for (const key of keys) member.keys?.settle(key);
   }
 }
 

@@ -2,6 +2,7 @@ import type { KeyBlock } from '../../records/queues/queue-key.js';
 import { MAX_REFILLING_KEYS } from './key-rates.js';
 import type { KeyRates } from './key-rates.js';
 import { isKeyPaused } from './key-setup.js';
+import type { QueueEntry } from './queue-entry.js';
 import type { QueueSetup } from './queue-setup.js';
 
 /** A queue or a named limit. Both restrict the starts of jobs by the same rules, in total and for each limit key. */
@@ -13,8 +14,8 @@ export interface Limiter {
   /** The number of assigned or running jobs. These count against the concurrency limits. */
   readonly running: number;
   runningWithKey(key: string): number;
-  /** Applies a change in a key's room to its ready jobs. Returns how many of those jobs the planner is now offered. */
-  settleKey(key: string): number;
+  /** The queues whose jobs it limits. */
+  readonly members: readonly QueueEntry[];
 }
 
 /** Returns how many more jobs the limiter's concurrency limit allows, or Infinity. */

@@ -104,6 +104,10 @@ export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
     return this.limits.length > 0 || this.limitsKeys;
   }
 
+  get members(): readonly QueueEntry[] {
+    return [this];
+  }
+
   get withoutKey(): JobCounts {
     return { ready: this.counts.ready - this.readyWithKey, running: this.running - (this.runningByKey?.total ?? 0) };
   }
@@ -164,10 +168,6 @@ export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
   /** Returns the number of active attempts of each key that has any. The order differs between replicas. */
   runningKeys(): [key: string, running: number][] {
     return [...(this.runningByKey?.entries() ?? [])];
-  }
-
-  settleKey(key: string): number {
-    return this.keys?.settle(key) ?? 0;
   }
 
   /** Whether a job of this queue and a job of the other one can compete for a place in a named limit. */
@@ -265,6 +265,7 @@ export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
   toRecord(timeMs: number): QueueRecord {
     const { setup, limits } = this;
     const windowEndMs = setup?.windowEndMs(timeMs);
+    const pausedLimit = limits.find((limit) => limit.setup.isPaused);
     return {
       queue: this.queue,
       settings: setup?.settings ?? NO_QUEUE_SETTINGS,
@@ -272,6 +273,7 @@ export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
       waitingForKey: this.keys?.waiting ?? 0,
       ...(setup?.status(timeMs) ?? NO_SETUP),
       ...(limits.length > 0 && { limits: limits.map(({ name }) => name) }),
+      ...(pausedLimit && { pausedByLimit: pausedLimit.name }),
       ...(windowEndMs !== undefined && { windowEndMs }),
       ...(setup?.settings.maxUnfinished !== undefined && { unfinished: this.unfinished }),
       ...this.readyPriorities?.toRecord(),

@@ -29,6 +29,7 @@ export interface Queue {
   'readyByPriority'?: ({[key: string]: number}) | undefined;
   'windowEndMs'?: (number | string | Long) | undefined;
   'limits'?: readonly (string)[] | undefined;
+  'pausedByLimit'?: (string) | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
   '_oldestReadyMs'?: "oldestReadyMs" | undefined;
@@ -42,6 +43,7 @@ export interface Queue {
   '_keptFailed'?: "keptFailed" | undefined;
   '_readyWithPriority'?: "readyWithPriority" | undefined;
   '_windowEndMs'?: "windowEndMs" | undefined;
+  '_pausedByLimit'?: "pausedByLimit" | undefined;
 }
 
 export interface Queue__Output {
@@ -70,6 +72,7 @@ export interface Queue__Output {
   'readyByPriority': ({[key: string]: number});
   'windowEndMs'?: (string);
   'limits': (string)[];
+  'pausedByLimit'?: (string);
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
   '_oldestReadyMs'?: "oldestReadyMs";
@@ -83,4 +86,5 @@ export interface Queue__Output {
   '_keptFailed'?: "keptFailed";
   '_readyWithPriority'?: "readyWithPriority";
   '_windowEndMs'?: "windowEndMs";
+  '_pausedByLimit'?: "pausedByLimit";
 }
