@@ -19,11 +19,19 @@ _DOCUMENTED_NAMES = frozenset({"_asdict", "_exit", "_field_defaults", "_fields",
 _ACCEPTED_NAMES = frozenset({"_Decompress", "_children", "_from_testcase", "_registry", "_run_after_forkers"})
 #: The Celery integration needs these to log, and to number its processes, as Celery's worker does.
 _CELERY_NAMES = frozenset({"_custom_logging", "_fmt", "_identity"})
-#: Assigning to the first two is Python's way to redirect output. The Django app wraps the next two, because nothing
-#: else marks the end of a test or the start of an `atomic` block. Celery's transport wraps the others, because nothing
-#: else marks a group.
+#: Assigning to the first two is Python's way to redirect output. The Django app wraps the next three, because nothing
+#: else marks the end of a test, the start of an `atomic` block, or the registration of a callback. Celery's transport
+#: wraps the others, because nothing else marks a group.
 _ASSIGNABLE = frozenset(
-    {"sys.stdout", "sys.stderr", "unittest.TestCase.run", "Atomic.__enter__", "Producer.__enter__", "Producer.__exit__"}
+    {
+        "sys.stdout",
+        "sys.stderr",
+        "unittest.TestCase.run",
+        "Atomic.__enter__",
+        "BaseDatabaseWrapper.on_commit",
+        "Producer.__enter__",
+        "Producer.__exit__",
+    }
 )
 _ATTRIBUTE_FUNCTIONS = frozenset({"getattr", "hasattr", "setattr", "delattr"})
 

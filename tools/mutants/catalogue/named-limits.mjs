@@ -146,9 +146,9 @@ export const NAMED_LIMIT_MUTANTS = [
     "a change of a key reaches only the first of a named limit's queues",
     SIMULATED,
     edit(
-      queues('limit-entry.ts'),
-      'for (const member of this.members) offered',
-      'for (const member of this.members.slice(0, 1)) offered',
+      'libs/jobs/src/features/queues/settle-key.ts',
+      'for (const queue of limiter.members)',
+      'for (const queue of limiter.members.slice(0, 1))',
     ),
   ),
   limitMutant(

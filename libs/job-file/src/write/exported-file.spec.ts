@@ -33,6 +33,7 @@ const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => (
   readyWithPriority: undefined,
   readyByPriority: {},
   windowEndMs: undefined,
+  pausedByLimit: undefined,
   ...more,
 });
 
