@@ -1,10 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { CommandReply, RateLimit } from '@synod/jobs';
+import type { CommandReply, JobEvent, RateLimit } from '@synod/jobs';
 import { expectThat } from '../common/violation.js';
 import { KeyRateChecker } from '../scheduler/sharing/key-rate-checker.js';
 import type { CountEvent, LearnedEntry } from '../scheduler/workload.js';
 import { allowancesOf, isPaused, limitsAfter, limitsAfterTimeReset, rateIn } from './limit-rules.js';
 import type { Allowance, LimitedJob, Limits } from './limit-rules.js';
+
+/** A prefetched attempt that is given back has no event of its own. Its job becomes ready or finishes. */
+const ENDS_OF_ATTEMPTS: ReadonlySet<JobEvent['type']> = new Set(['attemptFinished', 'jobReady', 'jobFinished']);
 
 /** A log entry, or a part of one. */
 export type LimitedEntry = Pick<
@@ -40,11 +43,12 @@ export class LimitChecker {
       if (!keepsRate(allowance, versions)) this.ratedStarts.delete(id);
     }
     for (const [index, event] of entry.events.entries()) {
-      if (event.type === 'attemptFinished') this.running.delete(event.jobId);
+      if ('jobId' in event && ENDS_OF_ATTEMPTS.has(event.type)) this.running.delete(event.jobId);
       if (event.type !== 'attemptAssigned') continue;
       const job = { queue: entry.eventQueues?.[index] as string, limitKey: this.limitKeyOf(event.jobId) };
       this.checkStart(event.jobId, job, versions, entry);
-      this.running.set(event.jobId, job);
+      // A prefetched task of an array can be given back without any event, so such a child job is not counted.
+      if (!event.prefetched || event.part === undefined) this.running.set(event.jobId, job);
       this.checkRates(job, versions, entry);
     }
   }
