@@ -16,7 +16,7 @@ export function checkMessages(change: JobChange, entry: CheckedEntry): void {
   const offered = [...unreadBy(before), ...sentTo(after.jobId, entry)];
   const heirs = heirsOf(after, entry);
   const passedOn = heirs.flatMap(unreadBy).filter((message) => includes(offered, message));
-  checkReceivedOnce(change, passedOn);
+  checkReceivedOnce(change, passedOn, entry);
   checkNoneIsLost(
     change,
     offered.filter((message) => !includes(passedOn, message)),
@@ -47,13 +47,20 @@ function heirsOf({ jobId, spec }: JobRecord, { applied, handlerJobs }: CheckedEn
     .filter((job) => job.jobId !== jobId && hasUniqueKey(job.spec) && job.spec.uniqueKey === spec.uniqueKey);
 }
 
-function checkReceivedOnce({ before, after, wasRetried }: JobChange, passedOn: readonly Message[]): void {
+function checkReceivedOnce(
+  { before, after, wasRetried }: JobChange,
+  passedOn: readonly Message[],
+  entry: LogEntry,
+): void {
   const all = [...receivedBy(after), ...unreadBy(after), ...passedOn];
   const distinct = new Set(all.map(({ data }) => data));
   assert(distinct.size === all.length, ONCE_OR_UNREAD, () => describe(after, all));
-  const received = receivedBy(before);
+  const withdrawn = withdrawnFrom(before, entry);
+  const received = receivedBy(before).filter((message) => !includes(withdrawn, message));
   const returned = unreadBy(after).filter((message) => includes(received, message));
-  assert(wasRetried || returned.length === 0, 'only a retry returns a message', () => describe(after, returned));
+  assert(wasRetried || returned.length === 0, 'only a retry or a withdrawal returns a message', () =>
+    describe(after, returned),
+  );
 }
 
 function checkNoneIsLost({ before, after, wasRetried }: JobChange, offered: readonly Message[], entry: LogEntry): void {
@@ -88,9 +95,20 @@ function sentTo(jobId: JobId, { commands, isResent, applied }: LogEntry): readon
   });
 }
 
-function hasReceive(jobId: JobId, { commands }: LogEntry): boolean {
+function hasReceive(jobId: JobId, entry: LogEntry): boolean {
+  return writtenTo(jobId, entry).some(({ kind }) => kind === 'receive' || kind === 'select');
+}
+
+/** Returns the messages of the waits that the job's handler withdraws, and so leaves for a later wait. */
+function withdrawnFrom(job: JobRecord | undefined, entry: LogEntry): readonly Message[] {
+  if (job?.journal === undefined) return [];
+  const names = writtenTo(job.jobId, entry).flatMap(({ kind, name }) => (kind === 'withdrawn' ? name : []));
+  return job.journal.entries.flatMap(({ name, messages = [] }) => (names.includes(name) ? messages : []));
+}
+
+function writtenTo(jobId: JobId, { commands }: LogEntry) {
   const writes = commands.flatMap(({ body }) => (body.type === 'writeJournal' ? body.writes : []));
-  return writes.some((write) => write.jobId === jobId && ['receive', 'select'].includes(write.entry.kind));
+  return writes.filter((write) => write.jobId === jobId).map((write) => write.entry);
 }
 
 function unreadBy(job: JobRecord | undefined): readonly Message[] {
