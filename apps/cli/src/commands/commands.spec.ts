@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { parse } from 'yaml';
+import { LIMIT } from '../testing/fake-limits.spec-support.js';
 import { useCli } from '../testing/cli-bench.spec-support.js';
 import { commandLine, LEAVES, WITHOUT_CLUSTER } from '../testing/command-lines.spec-support.js';
 import { output } from '../testing/fake-cluster.spec-support.js';
@@ -86,7 +87,11 @@ const ROWS: Readonly<Record<string, Row>> = {
   'queue reset': { text: 'mail', json: { queue: 'mail' } },
   'queue dead-letters': { before: withJob, text: /JOB +/, json: [{ jobId: 'j1' }] },
   'queue redrive': { text: '3', json: { redriven: 3 } },
-  'limit list': { text: /customer +active +mail,webhooks/, json: [{ name: 'customer' }] },
+  'limit list': {
+    before: async () => cli.cluster.limits.push(LIMIT),
+    text: /customer +active +mail,webhooks/,
+    json: [{ name: 'customer' }],
+  },
   'limit show': { text: /^queues: +mail, webhooks$/m, json: { name: 'customer', revision: 3 } },
   'limit keys': { text: 'no limit key of limit customer', json: { busiest: [], configured: [] } },
   'limit set': { text: 'limit customer is at revision 4', json: { name: 'customer', revision: 4 } },

@@ -15,6 +15,7 @@ import {
   type WireQueueInput,
   type WireQueueKeyInput,
   type WireScheduleDayInput,
+  type WireLimitInput,
   type WireScheduleInput,
   type WireShowPlacementResponseInput,
   type WireSimulatePlacementResponseInput,
@@ -107,6 +108,7 @@ export class FakeCluster {
   };
   explained: WireExplainJobResponseInput = EXPLAINED;
   schedules: readonly WireScheduleInput[] = [];
+  readonly limits: WireLimitInput[] = [];
   status: WireGetClusterStatusResponseInput = STATUS;
   events: WireEventInput[] = [];
   fate: Fate = {};
@@ -278,7 +280,10 @@ export class FakeCluster {
         return {};
       }),
     });
-    server.addService(services.LimitService, fakeLimits());
+    server.addService(
+      services.LimitService,
+      fakeLimits(() => this.limits),
+    );
     server.addService(services.NotificationService, fakeNotifications([]));
     server.addService(services.ScheduleService, {
       setSchedule: unimplemented,

@@ -1,13 +1,14 @@
 import { unary } from '@synod/rpc';
+import type { WireLimitInput } from '@synod/wire';
 
-const LIMIT = { name: 'customer', settings: { queues: ['mail', 'webhooks'], maxRunningPerKey: 2 }, revision: 3 };
+export const LIMIT = { name: 'customer', settings: { queues: ['mail', 'webhooks'], maxRunningPerKey: 2 }, revision: 3 };
 
-/** Answers as a cluster with one named limit that never changes. The end-to-end tests show what the commands change. */
-export function fakeLimits() {
+/** Answers as a cluster whose named limits never change. The end-to-end tests show what the commands change. */
+export function fakeLimits(listed: () => WireLimitInput[]) {
   const changed = unary(async () => ({ revision: 4 }));
   const empty = unary(async () => ({}));
   return {
-    listLimits: unary(async () => ({ limits: [LIMIT] })),
+    listLimits: unary(async () => ({ limits: listed() })),
     getLimit: unary(async () => ({ limit: LIMIT })),
     setLimit: changed,
     pauseLimit: changed,
