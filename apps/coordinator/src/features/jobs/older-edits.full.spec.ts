@@ -47,4 +47,15 @@ describe('a retry with a corrected spec', () => {
     const jobId = await submitAndCancel({ ...spec, onDuplicate: 'DUPLICATE_POLICY_ALLOW' });
     expect(await retry(jobId, spec)).toHaveProperty('correction');
   });
+
+  it('keeps a limit key that it doesn’t name, and so does a resubmission', async () => {
+    const workflowOf = (job: WireJobSpecInput) => ({ workflow: { steps: [{ name: 'a', job }] } });
+    const jobId = await submitAndCancel(workflowOf({ exec: { command: 'false' }, limitKey: 'acme' }));
+    await retry(jobId, WORKFLOW);
+    const copy = await callPatiently(client, 'resubmitJob', { jobId });
+    for (const id of [jobId, copy.jobId]) {
+      const { job } = await callPatiently(client, 'getJob', { jobId: `${id}.a` });
+      expect(job?.spec).toMatchObject({ exec: { command: 'true' }, limitKey: 'acme' });
+    }
+  });
 });

@@ -19,6 +19,7 @@ import {
   retryOfChild,
   retryOfCorrectedRun,
   withMarks,
+  withRunKeys,
   withRunValues,
 } from '../workflows/index.js';
 import { storeAnswer } from '../writes/index.js';
@@ -76,7 +77,7 @@ async function withCorrection(
   command: RetryJob,
 ): Promise<RetryJob> {
   if (!request.spec) return command;
-  const wire = withRunValues(request.spec, job);
+  const wire = withRunKeys(withRunValues(request.spec, job), job?.spec);
   await checkStepsInSlices(wire, queueDefaults(view));
   const { spec: given, ...source } = correctedSpecFromWire(wire, request, queueDefaults(view), job);
   checkSpec(call, given);

@@ -19,6 +19,7 @@ export {
 } from './change-children.js';
 export { checkStepsInSlices } from './check-steps.js';
 export type { ReadChildren } from './child-reader.js';
+export { withRunKeys } from './corrected-keys.js';
 export { correctedRetry, describeCorrection, hasScheduleChanged, withRunValues } from './corrected-retry.js';
 export { retryOfCorrectedRun } from './corrected-run.js';
 export { itemsOnWayTo, nameWithItems, shownItem, showsItemsOf, withDisplayNames } from './display-names.js';
