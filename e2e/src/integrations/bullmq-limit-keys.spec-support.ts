@@ -334,6 +334,18 @@ export function testLimitKeys(suite: Suite): void {
       },
     );
 
+    test('a listener gets no key from the processor or block that causes its event', async () => {
+      use({ inheritLimitKey: true });
+      queue.on('waiting', () => void sent.add('on waiting', {}));
+      await withLimitKey('request', () => queue.add('job', { org: 'acme' }));
+      const worker = start(async (job: Job) => {
+        await job.updateProgress(50);
+        await sent.add('after the event', {});
+      });
+      worker.on('progress', () => void sent.add('on progress', {}));
+      await untilSent({ 'on waiting': undefined, 'on progress': undefined, 'after the event': 'acme' });
+    });
+
     test.each([
       { useWorkerThreads: false, inWorker: true, inSandbox: undefined, key: 'acme' },
       { useWorkerThreads: true, inWorker: true, inSandbox: true, key: 'acme' },

@@ -12,7 +12,7 @@ import { receiveKeysInSandbox, sendKeysToSandboxes } from './worker/sandbox-keys
 const hooked = new WeakSet<object>();
 
 export function installHooks(library: typeof Bullmq): void {
-  const { Worker, Queue, QueueEvents, FlowProducer } = library;
+  const { Worker, Queue, QueueBase, QueueEvents, FlowProducer } = library;
   if (hooked.has(Worker)) return;
   hooked.add(Worker);
   hookWorker(Worker.prototype as Bullmq.Worker);
@@ -20,6 +20,8 @@ export function installHooks(library: typeof Bullmq): void {
   hookFlows(FlowProducer.prototype as Bullmq.FlowProducer);
   hookAdds(Queue.prototype as Bullmq.Queue);
   hookAdds(FlowProducer.prototype as Bullmq.FlowProducer);
+  hookListeners(QueueBase.prototype as Bullmq.QueueBase);
+  hookListeners(FlowProducer.prototype as Bullmq.FlowProducer);
   hookSandboxes(library);
   hookRedis(library);
 }
@@ -106,6 +108,16 @@ function hookAdds(prototype: Bullmq.Queue | Bullmq.FlowProducer): void {
       return limitKey === undefined ? method.apply(this, args) : withLimitKey(limitKey, () => method.apply(this, args));
     };
   }
+}
+
+/** A listener gets no limit key from the job or block that causes its event, as `updateProgress` and `add` do. */
+function hookListeners(prototype: Bullmq.QueueBase | Bullmq.FlowProducer): void {
+  const emit = Reflect.get(prototype, 'emit') as EventEmitter['emit'];
+  prototype.emit = function (this: typeof prototype, event: string | symbol, ...args: unknown[]) {
+    const callListeners = () => emit.call(this, event, ...args);
+    const hasKeyToPassOn = defaultLimitKey(true) !== undefined && backendOf(this) !== undefined;
+    return hasKeyToPassOn ? withLimitKey(null, callListeners) : callListeners();
+  };
 }
 
 function hookFlows(prototype: Bullmq.FlowProducer): void {
