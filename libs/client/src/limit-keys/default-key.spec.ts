@@ -1,3 +1,5 @@
+import { AsyncResource } from 'node:async_hooks';
+import { EventEmitter } from 'node:events';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import type { WireCalledJob } from '@synod/wire';
 import { SynodClient } from '../client.js';
@@ -49,6 +51,28 @@ describe('withLimitKey', () => {
     const client = clientFor();
     await withLimitKey('acme', () => turns().then(() => send(client)));
     expect((await client.get('j1')).spec.limitKey).toBe('acme');
+  });
+
+  it('gives its key to work that its function has started and not awaited', async () => {
+    const client = clientFor();
+    const { sent } = await withLimitKey('acme', async () => ({ sent: turns().then(() => keyOfSubmitted(client)) }));
+    expect(await sent).toBe('acme');
+  });
+
+  it("reaches a shared connection's callback only through a promise or AsyncResource.bind", async () => {
+    const client = clientFor();
+    const connection = new EventEmitter();
+    const keys: Promise<string>[] = [];
+    const callback = () => keys.push(keyOfSubmitted(client));
+    const answered = withLimitKey('globex', () => {
+      connection.on('answer', callback);
+      connection.on('answer', AsyncResource.bind(callback));
+      return new Promise((resolve) => connection.on('answer', resolve)).then(callback);
+    });
+    // A connection's events run in the context in which it was opened.
+    withLimitKey('acme', () => connection.emit('answer'));
+    await answered;
+    expect(await Promise.all(keys)).toEqual(['acme', 'globex', 'globex']);
   });
 
   it("yields to a job's own key, and to an inner block until that ends", async () => {
@@ -198,6 +222,15 @@ describe("the running job's key", () => {
     await inJob(work, { inheritLimitKey: true });
     later.open();
     expect(await leftover).toBe(NONE);
+  });
+
+  it('is sent with a call as a plain key, which a cluster of 0.8 accepts', async () => {
+    const spec = { handler: { handler: 'work' }, limitKey: 'acme' };
+    const bench = new Bench(({ call }) => call('child', child.job()), { spec });
+    await turns();
+    const sent = JSON.stringify(bench.writes);
+    expect(sent).toContain('"limitKey":"acme"');
+    expect(sent).not.toContain('"limitKeyInherited":true');
   });
 
   it('leaves a call that version 0.8 has recorded unchanged in a replay', async () => {

@@ -12,6 +12,11 @@ import { limitKeyText } from './key-text.js';
  * ```ts
  * app.use((request, response, next) => withLimitKey(request.user.orgId, next));
  * ```
+ *
+ * The key follows `await`, promises and timers. It doesn't follow a callback or listener that is called by a connection,
+ * pool or emitter from outside the block, as in `pool.query(sql, callback)` of `pg`, or `request.on('end', listener)`.
+ * That function gets no key, or **the key of another request**, such as the one that opened the connection. Use the
+ * library's promises instead, or pass it `AsyncResource.bind(callback)` of `node:async_hooks`.
  * @throws TypeError if `limitKey` is no valid key
  */
 export function withLimitKey<Result>(limitKey: string | number | bigint | null | undefined, run: () => Result): Result {
