@@ -3,7 +3,7 @@
 import asyncio
 import contextvars
 import uuid
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable, Generator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
@@ -81,6 +81,96 @@ def test_a_block_yields_to_a_jobs_own_key_and_to_an_inner_block_until_that_ends(
 def test_a_block_refuses_an_invalid_key(key: Any) -> None:
     with pytest.raises((TypeError, ValueError), match="key"):
         synod.limit_key(key)
+
+
+def test_one_block_can_be_entered_twice_and_by_concurrent_tasks() -> None:
+    client, block = TestClient(), synod.limit_key("acme")
+    with block:
+        with block:
+            client.submit(child.job())
+        client.submit(child.job())
+
+    async def handle() -> None:
+        with block:
+            await asyncio.sleep(0)
+            client.submit(child.job())
+        client.submit(child.job())
+
+    async def serve() -> None:
+        await asyncio.gather(handle(), handle())
+
+    asyncio.run(serve())
+    client.submit(child.job())
+    assert keys_in(client) == ["acme", "acme", "acme", None, "acme", None, None]
+
+
+def rows(key: str) -> Generator[None, None, None]:
+    with synod.limit_key(key):
+        yield
+
+
+def test_blocks_that_end_in_the_order_of_their_starts_leave_no_key() -> None:
+    client, generators = TestClient(), [rows("a"), rows("b")]
+    for generator in generators:
+        next(generator)
+    for generator in generators:
+        next(generator, None)
+        client.submit(child.job())
+    assert keys_in(client) == ["b", None]
+
+
+@pytest.mark.parametrize("is_copy", [True, False], ids=["a copy", "an unrelated context"])
+def test_a_block_that_ends_in_another_context_says_what_to_do_and_leaves_no_key(is_copy: bool) -> None:
+    client, dependency = TestClient(), rows("acme")
+    next(dependency)
+    other = contextvars.copy_context() if is_copy else contextvars.Context()
+    with pytest.raises(RuntimeError, match="use `async def`, or a middleware"):
+        other.run(lambda: next(dependency))
+    client.submit(child.job())
+    other.run(client.submit, child.job())
+    assert keys_in(client) == [None, None]
+
+
+def test_an_async_generator_that_another_task_closes_leaves_no_key() -> None:
+    client = TestClient()
+
+    async def stream() -> AsyncIterator[None]:
+        with synod.limit_key("acme"):
+            yield
+
+    async def serve() -> None:
+        generator: Any = stream()
+        await anext(generator)
+        await asyncio.ensure_future(generator.aclose())
+        client.submit(child.job())
+
+    asyncio.run(serve())
+    assert keys_in(client) == [None]
+
+
+def test_a_block_decorates_functions_and_coroutine_functions() -> None:
+    client = TestClient()
+
+    @synod.limit_key("sync")
+    def send() -> None:
+        client.submit(child.job())
+
+    @synod.limit_key("async")
+    async def send_later() -> None:
+        await asyncio.sleep(0)
+        send()
+        client.submit(child.job())
+
+    asyncio.run(send_later())
+    send()
+    client.submit(child.job())
+    assert keys_in(client) == ["sync", "async", "sync", None]
+
+
+@pytest.mark.parametrize(("target", "advice"), [(rows, "use `with`"), (child, "directly above the `def`")])
+def test_a_block_refuses_to_decorate_a_generator_or_a_task(target: Any, advice: str) -> None:
+    with pytest.raises(TypeError, match=advice):
+        synod.limit_key("acme")(target)
 
 
 def test_a_workflows_steps_and_on_failure_jobs_take_the_key_in_its_place() -> None:

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
-from contextlib import AbstractContextManager
-from contextvars import ContextVar
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
-from synod._current_context import running_context
-from synod._variable_scope import VariableScope
+from synod._key_blocks import LimitKeyBlock, block_key, running_job
 from synod.context import Context
 
 if TYPE_CHECKING:
@@ -20,17 +17,7 @@ extend_django_on_commit: Callable[[], None]
 """Makes the callbacks of Django's `on_commit` run in the block that has registered them. `synod._assembly` sets it."""
 
 
-class Block(NamedTuple):
-    key: str
-    """The empty string means no key."""
-    job: Context | None
-    """The attempt that has opened the block. A block doesn't reach other jobs that run in the same thread."""
-
-
-current_block: ContextVar[Block | None] = ContextVar("synod_limit_key", default=None)
-
-
-def limit_key(key: str | int | float | Decimal | UUID | None) -> AbstractContextManager[None]:
+def limit_key(key: str | int | float | Decimal | UUID | None) -> LimitKeyBlock:
     """Gives a limit key to each job that is sent inside a `with` block, unless the job has a key of its own.
 
     ```python
@@ -39,7 +26,8 @@ def limit_key(key: str | int | float | Decimal | UUID | None) -> AbstractContext
     ```
 
     It applies to Synod's jobs and durable calls, and to the tasks of Celery and Django, but not to schedules. A number
-    or a UUID becomes text. With None or `""`, the jobs have no key, and don't inherit one.
+    or a UUID becomes text. With None or `""`, the jobs have no key, and don't inherit one. As a decorator, it puts
+    each call of a function or a coroutine function in a block.
 
     Raises TypeError or ValueError if `key` is no valid key.
     """
@@ -49,7 +37,7 @@ def limit_key(key: str | int | float | Decimal | UUID | None) -> AbstractContext
     text = "" if key is None else key_text(key)
     if "django.db" in sys.modules:
         extend_django_on_commit()  # noqa: F821 (`synod._assembly` sets it)
-    return _block(text)
+    return LimitKeyBlock(text)
 
 
 def default_key(inherit: bool | None, *, by_default: bool = False, job: Context | None = None) -> str | None:
@@ -58,32 +46,26 @@ def default_key(inherit: bool | None, *, by_default: bool = False, job: Context 
     Whether they inherit is decided by the sender's option `inherit`, or else by the worker's, or else by `by_default`.
     """
     job = job or running_job()
-    block = current_block.get()
-    if block is not None and block.job is job:
-        return block.key or None
+    key = block_key(job)
+    if key is not None:
+        return key or None
+    return job.limit_key if job and passes_key_on(job, inherit, by_default=by_default) else None
+
+
+def passes_key_on(job: Context, inherit: bool | None, *, by_default: bool) -> bool:
     # A task or thread that outlives its job may go on to send for other jobs, as one that flushes a buffer does.
-    if job is None or job._has_attempt_ended:
-        return None
+    if job._has_attempt_ended:
+        return False
     if inherit is None:
-        inherit = by_default if job._inherit_limit_key is None else job._inherit_limit_key
-    return job.limit_key if inherit else None
+        return by_default if job._inherit_limit_key is None else job._inherit_limit_key
+    return inherit
 
 
-def without_inheritance() -> AbstractContextManager[None]:
+def without_inheritance() -> LimitKeyBlock:
     """For a job that its sender waits for. With the sender's key, it might wait for the place that the sender holds."""
-    return _block(default_key(inherit=False) or "")
+    return LimitKeyBlock(default_key(inherit=False) or "")
 
 
-def without_default_key() -> AbstractContextManager[None]:
+def without_default_key() -> LimitKeyBlock:
     """For jobs whose keys are settled, and for the library's own jobs."""
-    return _block("")
-
-
-def running_job() -> Context | None:
-    """The stand-in for the context of a direct call is no job, and neither is a test's mock."""
-    context = running_context.get()
-    return context if isinstance(context, Context) and not context._is_direct_call else None
-
-
-def _block(key: str) -> AbstractContextManager[None]:
-    return VariableScope(current_block, Block(key, running_job()))
+    return LimitKeyBlock("")

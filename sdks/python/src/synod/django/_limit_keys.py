@@ -10,7 +10,7 @@ from typing import Any
 
 from django.db.backends.base.base import BaseDatabaseWrapper
 
-from synod._limit_keys import Block, current_block
+from synod._key_blocks import OpenBlock, open_blocks
 from synod._variable_scope import VariableScope
 
 
@@ -20,17 +20,17 @@ def extend_on_commit() -> None:
 
     @functools.wraps(on_commit)
     def on_commit_in_block(self: BaseDatabaseWrapper, func: Callable[[], Any], *args: Any, **kwargs: Any) -> None:
-        block = current_block.get()
+        blocks = open_blocks.get()
         # Django refuses a callback that can't be called.
-        on_commit(self, _in_block(block, func) if block and callable(func) else func, *args, **kwargs)
+        on_commit(self, _in_blocks(blocks, func) if blocks and callable(func) else func, *args, **kwargs)
 
     BaseDatabaseWrapper.on_commit = on_commit_in_block  # type: ignore[method-assign]
 
 
-def _in_block(block: Block, callback: Callable[[], Any]) -> Callable[[], Any]:
+def _in_blocks(blocks: tuple[OpenBlock, ...], callback: Callable[[], Any]) -> Callable[[], Any]:
     @functools.wraps(callback)
     def call() -> Any:
-        with VariableScope(current_block, block):
+        with VariableScope(open_blocks, blocks):
             return callback()
 
     return call
