@@ -2,8 +2,11 @@
 
 import asyncio
 import os
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 from celery import Celery, Task, signals
 from celery.exceptions import Reject
@@ -34,9 +37,10 @@ app.conf.update(
     broker_transport="synod.celery:Transport",
     broker_transport_options={"limit_key": os.environ.get("LIMIT_KEY", f"{__name__}.org_of") or None},
     result_backend=os.environ.get("RESULT_BACKEND"),
-    result_chord_retry_interval=0.1,
+    result_chord_retry_interval=float(os.environ.get("POLL_SECONDS", "0.1")),
     task_default_queue=os.environ.get("QUEUE"),
 )
+app.conf.task_routes = {"retry_with_key": {"queue": os.environ.get("QUEUE"), "limit_key": "route"}}
 if "NO_INHERITANCE" in os.environ:
     app.conf.broker_transport_options["inherit_limit_key"] = False
 
@@ -57,6 +61,26 @@ def fail(org: str, crashes: bool = False) -> None:
 def retry(self: Any, org: str, next_org: str) -> None:
     if not self.request.retries:
         raise self.retry(kwargs={"org": next_org, "next_org": next_org}, countdown=0)
+
+
+@app.task(name="retry_with_key", bind=True, shared=False)
+def retry_with_key(self: Any, key: str | None) -> None:
+    if not self.request.retries:
+        raise self.retry(countdown=0, limit_key=key)
+
+
+@app.task(name="send_all", shared=False)
+def send_all(signatures: list[Any], org: str | None = None, block: str | None = None) -> None:
+    with nullcontext() if block is None else synod.limit_key(block):
+        for signature in signatures:
+            app.signature(signature).delay()
+
+
+@app.task(name="add_member", bind=True, shared=False)
+def add_member(self: Any, signature: Any, org: str) -> None:
+    # Only Redis can count an added member, and the chord's body doesn't need to wait for it here.
+    with patch.object(self.backend, "add_to_chord"):
+        self.add_to_chord(app.signature(signature))
 
 
 @app.task(name="requeue", bind=True, acks_late=True, shared=False)
@@ -80,6 +104,8 @@ def fan_out(org: str, signatures: list[Any]) -> None:
     work.apply_async(task_id="applied")
     app.send_task("work", task_id="by name")
     asyncio.run(asyncio.to_thread(work.apply_async, task_id="from a thread"))
+    with ThreadPoolExecutor(1) as threads:
+        threads.submit(work.apply_async, task_id="from a plain thread").result()
     work.apply_async(task_id="opted out", limit_key="")
     with synod.limit_key("block"):
         work.apply_async(task_id="in a block")

@@ -74,6 +74,12 @@ class Project(Harness):
     def await_end(self, jobs: int) -> None:
         until(lambda: self.client.count(queue=self.queue, states=["succeeded", "failed"]).total >= jobs)
 
+    def await_keys(self, expected: dict[str, str | None]) -> None:
+        """Waits until the tasks are sent, and checks their keys."""
+        until(lambda: expected.keys() <= self.keys().keys())
+        keys = self.keys()
+        assert {task_id: keys[task_id] for task_id in expected} == {task_id: [key] for task_id, key in expected.items()}
+
     def failed_tasks(self) -> set[str]:
         return {job.spec["unique_key"] for job in self.jobs() if job.state == "failed"}
 
@@ -306,42 +312,104 @@ def test_all_that_a_task_sends_inherits_its_key(project: Project, function: str)
     ]
     task("fan_out", "parent", org="acme", signatures=signatures).delay()
     project.spawn_worker(LIMIT_KEY=function)
-    project.await_end(20)
+    project.await_end(21)
 
     keys = project.keys()
     assert (keys.pop("opted out"), keys.pop("in a block")) == ([None], ["block"])
+    assert keys.pop("from a plain thread") == [None]
     # Polling must not use up the customer's rate.
     assert set(keys.pop("celery.chord_unlock")) == {None}
     assert {"from a thread", "second", "body", "callback", "errback", "celery.starmap"} <= keys.keys()
     assert {task_id: set(found) for task_id, found in keys.items()} == {task_id: {"acme"} for task_id in keys}
 
 
-def test_a_block_reaches_the_later_tasks_of_its_chains_and_chords(project: Project) -> None:
-    app, task = project.app, project.task
-    del app.conf.broker_transport_options["limit_key"]
-    with synod.limit_key("acme"):
-        (task("work", "first") | task("work", "second")).delay()
-        chord([task("work", "header")], task("work", "body"), app=app).delay()
+def canvases(project: Project, name: str, first_key: str) -> tuple[list[Any], list[str]]:
+    """Returns canvases whose first tasks have a key of their own, and the ids of their later tasks."""
+    app = project.app
+
+    def task(kind: str, role: str, *args: object) -> Any:
+        return project.task(kind, f"{name} {role}", *args)
+
+    signatures = [
+        task("work", "first").set(limit_key=first_key) | task("work", "second") | task("work", "third"),
+        task("work", "linked").set(limit_key=first_key, link=task("work", "callback")),
+        task("fail", "failing", None).set(limit_key=first_key).on_error(task("unknown", "errback")),
+        task("fail", "crashing", None, True).set(limit_key=first_key).on_error(task("unknown", "errback of crash")),
+        task("retry", "retried", None, "new job").set(limit_key=first_key) | task("work", "after retry"),
+        task("replace", "replaced", app.signature("work"), None).set(limit_key=first_key) | task("work", "after"),
+    ]
+    later = ["second", "third", "callback", "errback", "errback of crash", "after retry", "after"]
+    return signatures, [f"{name} {role}" for role in later]
+
+
+@pytest.mark.parametrize("inherits", [True, False], ids=["inheritance", "no inheritance"])
+def test_a_block_reaches_the_later_tasks_of_a_canvas_whatever_key_the_first_has(
+    project: Project, inherits: bool
+) -> None:
+    project.key_function.side_effect = optional_org_of
+    expected: dict[str, str | None] = {}
+    for name, block, first_key in [("a", "acme", "other"), ("b", "acme", ""), ("c", None, "other")]:
+        signatures, later = canvases(project, name, first_key)
+        header = [project.task("work", f"{name} header", org="other")]
+        with synod.limit_key(block):
+            for signature in [*signatures, chord(header, project.task("work", f"{name} body"), app=project.app)]:
+                signature.delay()
+        expected |= dict.fromkeys([*later, f"{name} body"], block)
+    project.spawn_worker(LIMIT_KEY="", **({} if inherits else {"NO_INHERITANCE": "1"}))
+    project.await_keys(expected)
+
+
+@pytest.mark.parametrize("first_key", ["other", ""])
+def test_the_later_tasks_of_a_canvas_inherit_from_its_sender(project: Project, first_key: str) -> None:
+    signatures, later = canvases(project, "a", first_key)
+    project.task("send_all", "sender", signatures, org="acme").delay()
     project.spawn_worker(LIMIT_KEY="")
-    project.await_end(5)
-    keys = project.keys()
-    assert [keys[name] for name in ("first", "second", "header", "body")] == [["acme"]] * 4
+    project.await_keys(dict.fromkeys(later, "acme"))
 
 
-def test_the_body_of_a_chord_that_is_polled_inherits_from_its_last_member(project: Project) -> None:
+# The cache backend counts a chord's members as Redis does, but only within the worker's one process.
+@pytest.mark.parametrize("variables", [{}, {"RESULT_BACKEND": "cache+memory://"}], ids=["polling", "counting"])
+def test_a_chords_body_inherits_only_a_key_that_all_members_share(project: Project, variables: dict[str, str]) -> None:
+    app = project.app
+    project.key_function.side_effect = optional_org_of
+    expected: dict[str, str | None] = {}
+
+    def work(org: str | None = None) -> Any:
+        return app.signature("work", kwargs={"org": org})
+
+    # Many chords that poll often would keep the one process from their members.
+    project.spawn_worker(LIMIT_KEY="celery_keyed_tasks.optional_org_of", POLL_SECONDS="2", **variables)
+    for sender, block in [(None, None), ("sender", None), ("sender", "block")]:
+        headers: dict[str, tuple[list[Any], str | None]] = {
+            "same": ([work("a"), work("a")], "a"),
+            "different": ([work("a"), work("b"), work("a")], sender),
+            "partly keyless": ([work(""), work("a")], sender),
+            "keyless": ([work(""), work("")], sender),
+            "same chains": ([work("a") | work(), work("a") | work()], "a"),
+            "different chains": ([work("a") | work(), work("b") | work()], sender),
+            "nested": ([work("a"), chord([work("b")], work(), app=app)], sender),
+            "replaced": ([work("a"), app.signature("replace", [work()], {"org": "b"})], sender),
+            "added": ([app.signature("add_member", [work("b")], {"org": "a"})], sender),
+        }
+        chords = []
+        for name, (header, key) in headers.items():
+            body_id = f"{name}, {sender}, {block}"
+            chords.append(chord(header, project.task("work", body_id), app=app))
+            expected[body_id] = block or key
+        chords.append(chord([work("a")], project.task("work", f"own, {sender}, {block}", org="own"), app=app))
+        expected[f"own, {sender}, {block}"] = "own"
+        project.task("send_all", f"{sender}, {block}", chords, org=sender, block=block).delay()
+        project.await_keys(expected)
+
+
+def test_a_header_that_is_a_generator_passes_its_shared_key_to_each_task_of_the_body(project: Project) -> None:
     app, task = project.app, project.task
     project.key_function.side_effect = optional_org_of
-    chord([task("work", "a 1", org="a"), task("work", "a 2", org="a")], task("work", "body"), app=app).delay()
-    with synod.limit_key("sender"):
-        chain = task("work", "b 1", org="b") | task("work", "b 2")
-        chord([chain], group(task("work", "body 1"), task("work", "body 2")), app=app).delay()
-        chord([task("work", "keyless", org="")], task("work", "keyless body"), app=app).delay()
-        chord([task("work", "c", org="c")], task("work", "own body", org="own"), app=app).delay()
-    project.spawn_worker(LIMIT_KEY="celery_keyed_tasks.optional_org_of")
-
-    expected = {"body": ["a"], "body 1": ["b"], "body 2": ["b"], "keyless body": [None], "own body": ["own"]}
-    until(lambda: expected.keys() <= project.keys().keys())
-    assert {task_id: keys for task_id, keys in project.keys().items() if task_id in expected} == expected
+    for orgs in ("aa", "ab"):
+        header = (app.signature("work", kwargs={"org": org}) for org in orgs)
+        chord(header, group(task("work", f"{orgs} 1"), task("work", f"{orgs} 2")), app=app).delay()
+    project.spawn_worker(LIMIT_KEY="")
+    project.await_keys({"aa 1": "a", "aa 2": "a", "ab 1": None, "ab 2": None})
 
 
 def test_no_key_stays_behind_for_the_next_task_of_a_process(project: Project) -> None:
@@ -384,10 +452,10 @@ def test_what_follows_a_task_gets_its_key_if_the_function_fails(
     assert (keys["callback"], keys["errback"], keys["errback of crash"]) == (["c"], ["d"], ["e"])
     assert keys["body"] == ["f"]
     assert project.failed_tasks() == {"failing", "crashing"}
-    assert "for the task work: KeyError: 'org'. The task gets the running job's key, 'a'" in capfd.readouterr().err
+    assert "for the task work: KeyError: 'org'. The task gets its default key, 'a'" in capfd.readouterr().err
 
 
-def test_a_chords_last_member_lends_its_key_to_the_body_if_the_function_fails(project: Project) -> None:
+def test_a_chords_members_lend_their_key_to_the_body_if_the_function_fails(project: Project) -> None:
     # This backend counts a chord's members as Redis does, but only within the worker's one process.
     chord_of_worker = chord([project.task("work", "header", org="a")], project.task("work", "body"), app=project.app)
     project.task("replace", "body", chord_of_worker, org="b").delay()
@@ -417,6 +485,15 @@ def test_retries_and_redeliveries_keep_their_key(project: Project, option: str) 
     project.await_end(4)
     assert project.keys() == {"same job": ["a"], "new job": ["b", "b"], "requeued": ["c"]}
     assert project.failed_tasks() == set()
+
+
+def test_only_the_option_of_a_retry_changes_its_key(project: Project) -> None:
+    for task_id, key in {"changed": "other", "removed": "", "same": "acme", "routed": None}.items():
+        project.task("retry_with_key", task_id, key).apply_async(limit_key="acme")
+    project.spawn_worker()
+    project.await_end(6)
+    expected = {"changed": ["acme", "other"], "removed": ["acme", None], "same": ["acme"], "routed": ["acme"]}
+    assert (project.keys(), project.failed_tasks()) == (expected, set())
 
 
 def test_the_retry_of_a_job_that_celery_has_not_sent_keeps_its_key(project: Project) -> None:

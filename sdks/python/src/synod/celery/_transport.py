@@ -20,8 +20,8 @@ from synod.celery._broker_settings import check_connection, check_queue_argument
 from synod.celery._control import run_command
 from synod.celery._errors import ClusterUnavailable, as_broker_errors
 from synod.celery._event_channel import EventChannel, drop_published_event, is_event_exchange, is_event_queue
-from synod.celery._limit_keys import KeyFunction, inheritance_option, limit_key_of, load_key_function
-from synod.celery._messages import LIMIT_KEY_PROPERTY, SENT_EVENT_PROPERTY, TASK_LABELS, TaskMessage, queue_name
+from synod.celery._limit_keys import KeyFunction, inheritance_option, key_properties, load_key_function
+from synod.celery._messages import SENT_EVENT_PROPERTY, TASK_LABELS, TaskMessage, queue_name
 from synod.celery._revocations import UNSTARTED, purge
 from synod.celery._routing import CONTROL_SUFFIX, applications
 from synod.celery._submission import submit_jobs
@@ -118,8 +118,8 @@ class Channel(EventChannel):
         priority = self.connection.priority_sign * int(message["properties"].get("priority") or 0)
         if any(app.conf.task_send_sent_event for app in applications()):
             message["properties"][SENT_EVENT_PROPERTY] = True
-        if limit_key := limit_key_of(message, self.connection.key_function, self.connection.inherit_limit_key):
-            message["properties"][LIMIT_KEY_PROPERTY] = limit_key
+        connection = self.connection
+        message["properties"] |= key_properties(message, connection.key_function, connection.inherit_limit_key)
         if not exchange:
             return [TaskMessage.of_published(message, routing_key, priority)]
         route = {"exchange": exchange, "routing_key": routing_key}

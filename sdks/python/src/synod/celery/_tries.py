@@ -283,8 +283,8 @@ class Tries:
             self._next_message is None
             and (message.is_redelivered or message.headers["retries"] > current.headers["retries"])
             and message.headers["task"] == current.headers["task"]
-            and (message.body, message.queue, message.job_priority)
-            == (current.body, current.queue, current.job_priority)
+            and (message.body, message.queue, message.job_priority, message.limit_key)
+            == (current.body, current.queue, current.job_priority, current.limit_key)
             and self._number < MAX_TRIES_PER_JOB
             and len(self._changes_to(message)) <= _MAX_CHANGE_CHARACTERS
             and _delay_of(message) <= _MAX_DELAY
