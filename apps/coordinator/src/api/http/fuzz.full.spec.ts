@@ -24,6 +24,7 @@ const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 1_500);
 const STREAM_TIMEOUT_MS = 150;
 
 const DAILY_SCHEDULE = { timing: { cron: { expression: '30 2 * * *' } }, job: { exec: { command: 'true' } } };
+const LIMIT_PATH = '/v1/limits/customer';
 
 /** Checks responses against the OpenAPI document. */
 class ResponseChecker {
@@ -128,6 +129,8 @@ describe('fuzzed HTTP requests', () => {
       jobIds: jobId,
       scheduleId: ['s1', 's2'],
       queue: ['q1', 'default'],
+      name: ['customer'],
+      limitKey: ['acme'],
       workerId: ['w1'],
       command: ['true'],
       expression: ['30 2 * * *'],
@@ -148,6 +151,9 @@ describe('fuzzed HTTP requests', () => {
       const [schedulePath] = /^\/v1\/schedules\/s[12]\b/.exec(request.url) ?? [];
       if (schedulePath !== undefined)
         await bench.call('PUT', schedulePath, { spec: DAILY_SCHEDULE }, { authorization });
+      // The same goes for a named limit.
+      if (request.url.startsWith(LIMIT_PATH))
+        await bench.call('PUT', LIMIT_PATH, { settings: { queues: ['q1'] } }, { authorization });
       await send(bench, { ...request, headers: { ...request.headers, authorization } }, checker);
     });
     await fc.assert(property, { numRuns: REQUESTS });
