@@ -119,6 +119,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
 
   it('shows and changes nothing of another queue', async () => {
     const red = await token({ role: 'operator', queues: ['red'] });
+    await closed.cluster.client.limits.set('ops', { queues: ['blue', 'red'] });
     // A token that is limited to one queue may call these methods, but gets no data of other queues. `previewSchedule`
     // is allowed because previewing a cron expression involves no queue.
     const filtered = names(
@@ -132,6 +133,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
           ...OF_NO_QUEUE,
           ...filtered,
           ...ofSecrets,
+          'listLimits',
           'listStuckJobs',
           'checkJobFile',
           'uploadBundle',

@@ -38,6 +38,8 @@ const QUERIES: Readonly<Record<string, string>> = {
   checkFence: '?fencingToken=1',
   getQueueKey: '?limitKey=acme',
   resetQueueKey: '?limitKey=acme',
+  getLimitKey: '?limitKey=acme',
+  resetLimitKey: '?limitKey=acme',
 };
 
 interface Operation {
@@ -137,6 +139,7 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
     sendMessage: { spec: null, topic: 'add' },
     changeJob: { fencingToken: undefined },
     downloadValue: { scheduleId: '' },
+    setLimit: { settings: { queues: ['blue'] } },
   };
   const methods = [...METHODS].map(([name, { path, requestSerialize }]) => ({
     name,
