@@ -59,7 +59,11 @@ describe('explain (1 coordinator, 1 agent of 2 attempts)', () => {
       return found.hindrances.map(({ code }) => code).join() === codes.join() ? found : undefined;
     });
     expect(existsSync(mark)).toBe(false);
-    for (const { code, remedy } of hindrances) {
+    // The job's place in line comes last, but it has to move ahead before an earlier job can take the new room.
+    const inOrder = hindrances.toSorted(
+      (left, right) => Number(right.code === 'ahead') - Number(left.code === 'ahead'),
+    );
+    for (const { code, remedy } of inOrder) {
       const command = /synod (.+)$/.exec(remedy)?.[1]?.split(' ');
       if (byHand[code] !== undefined) await byHand[code]();
       else expect([remedy, await cluster.cli(command ?? [])]).toMatchObject([remedy, { status: 0 }]);
@@ -82,7 +86,7 @@ describe('explain (1 coordinator, 1 agent of 2 attempts)', () => {
     await cluster.cli(['queue', 'set', 'f', '--max-running', '1']);
     await running('--queue', 'f');
     await submit('--queue', 'f', '--priority', '3');
-    await follow(await submit('--queue', 'f'), ['ahead', 'queueFull']);
+    await follow(await submit('--queue', 'f'), ['queueFull', 'ahead']);
   });
 
   it('a limit key', async () => {

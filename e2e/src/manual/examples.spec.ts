@@ -42,7 +42,7 @@ describe('job files (1 coordinator, 2 agents)', () => {
     expect(JSON.parse(explained.stdout)).toMatchObject({
       state: 'ready',
       jobsBefore: 1,
-      hindrances: [{ code: 'ahead' }, { code: 'queuePaused', remedy: 'synod queue resume priorities' }],
+      hindrances: [{ code: 'queuePaused', remedy: 'synod queue resume priorities' }],
     });
     await cluster.cli(['queue', 'resume', 'priorities']);
     expect(await ended(jobIds)).toEqual(['succeeded', 'succeeded', 'succeeded']);
