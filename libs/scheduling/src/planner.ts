@@ -426,7 +426,9 @@ export class Planner {
         choice: { policy, ...this.pools.of(round, readyClass, closed).scores(round, workerIndex) },
       };
     }
-    this.reservations.add(proposed, queue, resources, job.limitKey);
+    // Only named limits need the reservations by key, which most clusters can spare.
+    const limitKey = job.limitKey !== undefined && this.lastView?.limits?.isInUse() ? job.limitKey : undefined;
+    this.reservations.add(proposed, queue, resources, limitKey);
     this.queueLoads?.placed(queue, workerIndex);
     round.loads[workerIndex] = (round.loads[workerIndex] as number) + 1;
     this.tieBreakIndex = workerIndex + 1 === round.workers.length ? 0 : workerIndex + 1;
