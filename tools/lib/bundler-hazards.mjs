@@ -2,8 +2,9 @@
 const HAZARDS = {
   'an AMD or UMD branch': /\bdefine\.amd\b|\btypeof (define|module|exports|require)\d*\b/,
   'a path of the file itself': /\b__dirname\b|\b__filename\b|\bimport\.meta\b/,
+  // No bundler follows `process.getBuiltinModule`, so the `require` that comes from it stays Node's own.
   'a module that is chosen at run time':
-    /(?<![\w$.])(require|import)\((?!["'][^"']+["']\))|\brequire\.\w|\bcreateRequire\b/,
+    /(?<![\w$.])(require|import)\((?!["'][^"']+["']\))|\brequire\.\w|(?<!getBuiltinModule\("node:module"\)\.)\bcreateRequire\b/,
   'a call of eval': /\beval\(/,
 };
 

@@ -5,7 +5,9 @@ import { CLIENT_OPTION_NAMES } from './arguments/client-rules.js';
 import { settingsOf } from './arguments/settings.js';
 import { createBackend } from './bullmq/backend.js';
 import { Connection } from './bullmq/connection.js';
+import { withEnvironment } from './bullmq/environment.js';
 import { installHooks } from './bullmq/hooks.js';
+import { checkNamespace } from './bullmq/names.js';
 import { markRedirected } from './bullmq/redis/copies.js';
 import type { LimitKeyFunction, SynodClientOptions } from './index.js';
 
@@ -35,6 +37,11 @@ export interface UseSynodOptions extends SynodClientOptions {
    */
   readonly inheritLimitKey?: boolean | undefined;
   /**
+   * Keeps this application or stage apart from others in the cluster: the queue `mail` becomes `PREFIX.mail`. It applies
+   * on top of a queue's own `prefix`. A new prefix strands the jobs that wait under the old one.
+   */
+  readonly prefix?: string | undefined;
+  /**
    * States that queues with the same name and `prefix` are meant to be one queue, whatever their `connection` says.
    * Without it, a queue that only a Redis database, server or `keyPrefix` would keep apart from another one is refused.
    */
@@ -49,13 +56,15 @@ const OPTION_NAMES = [
   'workerIdentityTokenFile',
   'prefetch',
   'limitKey',
+  'prefix',
   'sharedQueues',
   'bullmq',
 ];
 
 /**
  * Makes every `Queue`, `Worker`, `QueueEvents` and `FlowProducer` that this process creates from now on use Synod instead
- * of Redis. Nothing connects to their `connection`. Needs BullMQ 6.
+ * of Redis. Nothing connects to their `connection`. Needs BullMQ 6. The variables `SYNOD_BULLMQ_…` give the options
+ * that are left out.
  */
 export function useSynod(given: UseSynodOptions = {}): void {
   const { bullmq = installedBullmq, ...options } = settingsOf(given, 'options', OPTION_NAMES);
@@ -71,7 +80,8 @@ export function useSynod(given: UseSynodOptions = {}): void {
       throw new TypeError(`The option ${name} of useSynod() must be true or false`);
     }
   }
-  const connection = new Connection(options);
+  if (options.prefix !== undefined) checkNamespace(options.prefix, 'The option prefix of useSynod()');
+  const connection = new Connection(withEnvironment(options));
   installHooks(library);
   markRedirected(library);
   library.setDefaultBackendFactory((name, settings, role) => createBackend(connection, name, settings, role));

@@ -87,11 +87,13 @@ export class SynodBackend extends EventEmitter {
     // A `FlowProducer` has no queue of its own, so each job of a flow is checked instead.
     if (name) this.#checkSeparation(name, options.prefix);
     const { prefix = DEFAULT_PREFIX } = options;
-    // The default prefix is accepted only with database 0, but the jobs of a flow can have any prefix.
-    const skipsDatabase = connection.options.sharedQueues || (name && prefix === DEFAULT_PREFIX);
+    const { prefix: namespace, sharedQueues } = connection.options;
+    // A queue without any prefix is accepted only with database 0, but the jobs of a flow can have any prefix.
+    const skipsDatabase = sharedQueues || (name && prefix === DEFAULT_PREFIX && namespace === undefined);
     this.#scope = {
       client: connection.acquire(),
-      queue: queueNameOf(name, options.prefix),
+      queue: queueNameOf(name, prefix, namespace),
+      namespace,
       db: skipsDatabase ? undefined : databaseToCheck(this.#location, prefix),
       activeJobs: connection.activeJobs,
       limitKey: connection.options.limitKey,
@@ -110,7 +112,7 @@ export class SynodBackend extends EventEmitter {
 
   /** Returns the part of BullMQ's interface that refers to a queue. */
   methodsFor(name: string, prefix = DEFAULT_PREFIX) {
-    const scope = { ...this.#scope, queue: queueNameOf(name, prefix) };
+    const scope = { ...this.#scope, queue: queueNameOf(name, prefix, this.#scope.namespace) };
     const qualifiedName = `${prefix}:${name}`;
     return {
       qualifiedName,
@@ -194,8 +196,8 @@ export class SynodBackend extends EventEmitter {
   }
 
   #checkSeparation(name: string, prefix = DEFAULT_PREFIX): void {
-    const { sharedQueues, addresses } = this.#connection.options;
-    if (!sharedQueues) checkSeparation(this.#location, { name, prefix, addresses });
+    const { sharedQueues, addresses, prefix: namespace } = this.#connection.options;
+    if (!sharedQueues) checkSeparation(this.#location, { name, prefix, namespace, addresses });
   }
 
   /** With a Redis database other than 0, no request is sent until the queue is known not to be another database's. */

@@ -5,6 +5,7 @@ export interface ConnectionOptions extends SynodClientOptions {
   readonly workerToken?: string | undefined;
   readonly workerIdentityTokenFile?: string | undefined;
   readonly prefetch?: boolean | undefined;
+  readonly prefix?: string | undefined;
   readonly sharedQueues?: boolean | undefined;
   readonly limitKey?: LimitKeyFunction | undefined;
 }
@@ -37,6 +38,7 @@ function clientOptionsOf(options: ConnectionOptions): SynodClientOptions {
     workerToken: _workerToken,
     workerIdentityTokenFile: _workerIdentityTokenFile,
     prefetch: _prefetch,
+    prefix: _prefix,
     sharedQueues: _sharedQueues,
     limitKey: _limitKey,
     ...clientOptions

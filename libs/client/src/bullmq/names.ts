@@ -15,9 +15,22 @@ export function safeName(text: string): string {
   return `${readable.slice(0, 50) || 'q'}-${hashOf(text, 12)}`;
 }
 
-/** Returns the Synod queue of a BullMQ queue. A prefix always adds a hash, so that it can't collide with another name. */
-export function queueNameOf(name: string, prefix = DEFAULT_PREFIX): string {
-  return safeName(prefix === DEFAULT_PREFIX ? name : `${prefix}:${name}`);
+/**
+ * Returns the Synod queue of a BullMQ queue. BullMQ's `prefix` always adds a hash, so that it can't collide with another
+ * name. `namespace` is the option `prefix` of `useSynod`, which the code calls so to tell the two apart.
+ */
+export function queueNameOf(name: string, prefix = DEFAULT_PREFIX, namespace?: string): string {
+  const ownName = prefix === DEFAULT_PREFIX ? name : `${prefix}:${name}`;
+  return safeName(namespace === undefined ? ownName : `${namespace}.${ownName}`);
+}
+
+/** A namespace has no dot, so that two namespaces never share a queue. It is short enough to survive `safeName`. */
+export function checkNamespace(namespace: unknown, source: string): void {
+  if (typeof namespace === 'string' && /^[a-z\d][\w-]{0,39}$/i.test(namespace)) return;
+  throw new TypeError(
+    `${source} must be 1 to 40 letters, digits, "-" or "_", and start with a letter or digit, such as "shop-staging". ` +
+      `It is ${JSON.stringify(namespace)}`,
+  );
 }
 
 /** A queue has one handler, because applications use ids and URLs as the names of jobs. */

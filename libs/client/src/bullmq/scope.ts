@@ -7,6 +7,8 @@ export interface Scope {
   readonly client: SynodClient;
   /** The queue's name in Synod. */
   readonly queue: string;
+  /** The option `prefix` of `useSynod`, with which the names of all queues in Synod start. */
+  readonly namespace?: string | undefined;
   /** The Redis database that new jobs record, and that the queue's jobs must have. Undefined if it doesn't matter. */
   readonly db?: number | undefined;
   /** The jobs that the workers of this process are running. */

@@ -24,13 +24,13 @@ interface FlowNode extends Entry {
 }
 
 /** Links BullMQ's flat list of jobs into trees, and returns all nodes in the list's order. A parent precedes its children. */
-function nodesOf(entries: readonly Entry[]): FlowNode[] {
+function nodesOf({ namespace }: Scope, entries: readonly Entry[]): FlowNode[] {
   const byKey = new Map<string, FlowNode>();
   return entries.map((entry, index) => {
     const { prefix, queueName, jobId, jobData } = entry;
     const node = {
       key: `${prefix}:${queueName}:${jobId}`,
-      queue: queueNameOf(queueName, prefix),
+      queue: queueNameOf(queueName, prefix, namespace),
       step: jobData.parentKey ? (parseChildId(jobId)?.step ?? `child${index}`) : ROOT_STEP,
       children: [],
       ...entry,
@@ -143,7 +143,7 @@ async function checkRepeatedFlow(scope: Scope, root: FlowNode, flowId: string): 
 
 /** Adds flows in one submission. Returns the id of each entry. */
 export async function addFlows(scope: Scope, entries: readonly Entry[]): Promise<[null, string][]> {
-  const nodes = nodesOf(entries);
+  const nodes = nodesOf(scope, entries);
   const planned = nodes
     .filter(({ step }) => step === ROOT_STEP)
     .map((root) => {

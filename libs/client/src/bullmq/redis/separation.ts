@@ -15,13 +15,15 @@ const firstLocations = new Map<string, string>();
 export interface QueueInCluster {
   readonly name: string;
   readonly prefix: string;
+  /** The option `prefix` of `useSynod`. */
+  readonly namespace?: string | undefined;
   /** The cluster's addresses, unless they are the default ones. */
   readonly addresses?: string | readonly string[] | undefined;
 }
 
 /** Throws if a queue may be shared with another one that Redis has kept apart from it. */
 export function checkSeparation(location: RedisLocation | undefined, queue: QueueInCluster): void {
-  const { name, prefix, addresses } = queue;
+  const { name, prefix, namespace, addresses } = queue;
   if (!location) {
     refuseMerge(
       "A Redis client that doesn't show its server and database",
@@ -29,10 +31,10 @@ export function checkSeparation(location: RedisLocation | undefined, queue: Queu
     );
   }
   const { server, db, keyPrefix } = location;
-  if (db !== 0 && prefix === DEFAULT_PREFIX) {
+  if (db !== 0 && prefix === DEFAULT_PREFIX && namespace === undefined) {
     refuseMerge(
       `Keeping the queue "${name}" apart by the Redis database ${db}`,
-      `Give it a prefix of its own, such as "${prefix}-db${db}"`,
+      `Give it a prefix of its own, such as "${prefix}-db${db}", or set SYNOD_BULLMQ_PREFIX for the whole application`,
     );
   }
   if (!prefix.startsWith(keyPrefix)) {
@@ -41,7 +43,7 @@ export function checkSeparation(location: RedisLocation | undefined, queue: Queu
       `Give it a prefix that starts with the keyPrefix, such as "${keyPrefix}${DEFAULT_PREFIX}"`,
     );
   }
-  const key = JSON.stringify([addresses, prefix, name]);
+  const key = JSON.stringify([addresses, namespace, prefix, name]);
   const here = `${server}/${db}${keyPrefix && `/${keyPrefix}`}`;
   const first = firstLocations.get(key) ?? here;
   if (first !== here)
@@ -62,7 +64,7 @@ export function foreignJobError({ queue, db }: Scope, job: Envelope): Error | un
   if (db === undefined || job.db === undefined || job.db === db) return undefined;
   return mergeError(
     `Using the queue ${queue} with one prefix in the Redis databases ${job.db} and ${db}`,
-    'Give each its own prefix',
+    'Give each its own prefix, or its own SYNOD_BULLMQ_PREFIX',
   );
 }
 
@@ -84,6 +86,7 @@ function mergeError(what: string, remedy: string): Error {
     what,
     `all queues with one name and prefix are one queue, so a worker could get another application's jobs. ${remedy}. ` +
       'A new prefix makes a new queue, and strands the jobs that wait in the old one, so drain that first. ' +
-      'If the queues are meant to be shared, or are apart already, call useSynod({ sharedQueues: true }).',
+      'If the queues are meant to be shared, or are apart already, call useSynod({ sharedQueues: true }), ' +
+      'or set SYNOD_BULLMQ_SHARED_QUEUES=true.',
   );
 }
