@@ -18,7 +18,10 @@ class _WorkerCommand(click.Command):
         return args
 
     def invoke(self, ctx: click.Context) -> None:
-        from synod.celery._command import start_worker
+        import synod_launcher
+
+        with synod_launcher.libraries_first():
+            from synod.celery._command import start_worker
 
         start_worker(ctx)
 

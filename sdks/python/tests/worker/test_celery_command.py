@@ -1,5 +1,6 @@
 """`celery synod-worker` on a cluster. tests/test_celery_flags.py has what needs no worker."""
 
+import json
 import os
 import shutil
 import signal
@@ -21,6 +22,18 @@ from synod.worker.core.system import host
 from .harness import HANG_LIMIT, Harness, exit_status, until
 
 CELERY = [sys.executable, "-m", "celery"]
+PROBE = """
+import json, os
+from celery import signals
+from shop import app, interpreter
+
+app.conf.broker_transport = "memory"
+
+@signals.worker_ready.connect
+def report(**_):
+    os.write(1, json.dumps(interpreter()).encode())
+    os._exit(0)
+"""
 
 
 class Project(Harness):
@@ -40,6 +53,30 @@ class Project(Harness):
             env=self._environment | {"SYNOD_WORKER_FLAGS": f"--id {worker_id}", "CELERY_WORKER_QUEUES": self.queue},
         )
         return self.await_registration(self._workers[worker_id])
+
+    def write(self, files: dict[str, str]) -> None:
+        for name, text in files.items():
+            (self.directory / name).parent.mkdir(exist_ok=True)
+            (self.directory / name).write_text(text)
+
+    def start_shop(self, python: str, flags: str) -> subprocess.Popen[bytes]:
+        """Starts a worker for shop.py in the project's directory. `python` has the arguments that run Celery."""
+        worker_id = f"python-{os.urandom(4).hex()}"
+        options = f"-A shop -b synod:// --result-backend file://{self.directory} synod-worker -Q {self.queue} {flags}"
+        self._workers[worker_id] = subprocess.Popen(
+            [sys.executable, *python.split(), *options.split()],
+            cwd=self.directory,
+            env=self._environment | {"SYNOD_WORKER_FLAGS": f"--id {worker_id}"},
+        )
+        return self.await_registration(self._workers[worker_id])
+
+    def interpreter_of_celery(self, python: str) -> dict[str, Any]:
+        """Runs the task `interpreter` in Celery's own worker."""
+        self.write({"probe.py": PROBE})
+        command = [sys.executable, *python.split(), "-A", "probe", "-q", "-b", "memory://", "worker", "-P", "solo"]
+        output = subprocess.check_output(command, cwd=self.directory, env=self._environment)
+        result: dict[str, Any] = json.loads(output)
+        return result
 
     def call(self, name: str) -> Any:
         return self.app.send_task(name).get(timeout=HANG_LIMIT.total_seconds(), interval=0.02)
@@ -128,3 +165,63 @@ def test_celerys_own_worker_names_the_command(project: Project) -> None:
     outcome = project.celery("-A celery_command_tasks -b synod:// worker -P solo")
     assert outcome.returncode != 0
     assert "synod-worker" in outcome.stdout + outcome.stderr
+
+
+SHOP = """
+import os, sys
+from celery import Celery
+from secrets import API_KEY
+
+app = Celery("shop")
+app.conf.broker_transport = "synod.celery:Transport"
+
+@app.task(name="interpreter")
+def interpreter():
+    return {
+        "key": API_KEY,
+        "path": sys.path,
+        "options": [list(sys.flags), sys.warnoptions, sys._xoptions],
+        "customized": getattr(sys.modules.get("sitecustomize"), "__file__", None),
+        "variables": {name: value for name, value in os.environ.items() if "PATH" in name},
+    }
+"""
+# Like the installed script `celery`, these two don't put the working directory in the path.
+CELERY_SCRIPT = "import sys; from celery.__main__ import main; sys.exit(main())"
+VENDORING_SCRIPT = f"import sys; sys.path.append('/opt/vendored'); {CELERY_SCRIPT}"
+# Modules that Synod's worker imports, and Celery's own doesn't.
+ONLY_SYNODS_MODULES = ["anyio", "google", "grpc", "httptools", "msgspec", "synod", "tarfile"]
+
+
+@pytest.mark.parametrize(
+    ("python", "pool", "hidden"),
+    [
+        ("bin/celery", "prefork", ["celery", "email", "logging", "queue", *ONLY_SYNODS_MODULES]),
+        ("-I -O -W ignore::ImportWarning -X utf8 bin/vendoring", "solo", ["celery", *ONLY_SYNODS_MODULES]),
+        ("-s -m celery", "prefork", ONLY_SYNODS_MODULES),
+    ],
+)
+def test_tasks_import_as_in_celerys_own_process_whatever_the_projects_files_are_called(
+    project: Project, python: str, pool: str, hidden: list[str]
+) -> None:
+    files = {"shop.py": SHOP, "secrets.py": "API_KEY = 'example'"}
+    files |= {"bin/celery": CELERY_SCRIPT, "bin/vendoring": VENDORING_SCRIPT}
+    files |= {f"{name}.py": f"raise SystemExit('the project has hidden {name}')" for name in hidden}
+    project.write(files)
+    expected = project.interpreter_of_celery(python)
+    project.start_shop(python, f"-P {pool} -c 1")
+    assert project.call("interpreter") == expected
+
+
+def test_a_sitecustomize_that_leaves_pythonpath_runs_in_each_process_even_after_a_restart(project: Project) -> None:
+    tool = "import os; del os.environ['PYTHONPATH']"
+    project.write({"shop.py": SHOP, "secrets.py": "API_KEY = 'example'", "tool/sitecustomize.py": tool})
+    project._environment["PYTHONPATH"] = "tool"
+    expected = project.interpreter_of_celery("-m celery")
+    assert expected["customized"] == str(project.directory / "tool" / "sitecustomize.py")
+    worker = project.start_shop("-m celery", "-c 1")
+    assert project.call("interpreter") == expected
+
+    project.write({"secrets.py": "API_KEY = 'restarted'"})
+    worker.send_signal(signal.SIGHUP)
+    until(lambda: project.call("interpreter")["key"] == "restarted")
+    assert project.call("interpreter") == expected | {"key": "restarted"}

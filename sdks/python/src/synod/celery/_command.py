@@ -1,4 +1,4 @@
-"""Runs `celery synod-worker`, which checks its flags and then becomes `python -m synod worker`.
+"""Runs `celery synod-worker`, which checks its flags and then becomes the worker's supervisor.
 
 Celery has imported the application by now, and the supervisor must not hold it. So the command line is passed on as
 text, and Celery's main process reads it again. The other global options are passed on as the variables and the working
@@ -19,6 +19,7 @@ from click.core import ParameterSource
 
 from synod.celery._command_line import DEFAULT_APP, CommandLine
 from synod.celery._flags import WorkerFlags
+from synod.worker.command import replace_with_supervisor
 
 
 def start_worker(context: click.Context) -> NoReturn:
@@ -41,9 +42,8 @@ def start_worker(context: click.Context) -> NoReturn:
     if pid_file := flags.values["pidfile"]:
         lock = create_pidlock(node_format(pid_file, flags.values["hostname"]))
         arguments.append(f"--remove-at-exit={lock.path}")
-    sys.stdout.flush()
     try:
-        os.execv(sys.executable, [sys.executable, "-m", "synod", *arguments])
+        replace_with_supervisor(arguments)
     except PermissionError:
         # click would have to import more modules to print the error, which that user can't read either.
         sys.exit(f"The worker's user may not run {sys.executable}: install Python where that user can read it.")

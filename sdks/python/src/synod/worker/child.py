@@ -1,14 +1,14 @@
 """Assembles a child from the core, the safeguards and the Celery integration.
 
-Usage: python -m synod.worker.child WORK_FD STOP_FD SHARED_FD
+Usage: synod_launcher.py synod.worker.child WORK_FD STOP_FD SHARED_FD
 """
 
-import sys
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
+import synod_launcher
 from synod.tasks import import_handlers
 from synod.worker.core.child.application import Application
-from synod.worker.core.child.main import main
+from synod.worker.core.child.main import main as run_child
 from synod.worker.core.child.process import Process
 from synod.worker.core.messages import Load
 from synod.worker.core.safeguard import ChildSafeguard
@@ -47,11 +47,12 @@ def create_safeguards(process: Process, disabled: Collection[str]) -> list[Child
 def load_application(load: Load, process: Process) -> Application:
     if not load.celery:
         return Application(load, process, import_handlers(load.modules))
-    from synod.celery._worker import CeleryApplication
+    with synod_launcher.libraries_first():
+        from synod.celery._worker import CeleryApplication
 
     return CeleryApplication(load, process)
 
 
-if __name__ == "__main__":
-    work_fd, stop_fd, shared_fd = map(int, sys.argv[1:])
-    main(work_fd, stop_fd, shared_fd, create_safeguards, load_application)
+def main(arguments: Sequence[str]) -> None:
+    work_fd, stop_fd, shared_fd = map(int, arguments)
+    run_child(work_fd, stop_fd, shared_fd, create_safeguards, load_application)

@@ -9,7 +9,9 @@ import sys
 import traceback
 from collections.abc import Sequence
 from contextlib import suppress
+from typing import NoReturn
 
+import synod_launcher
 from synod.worker.core.errors import WorkerError
 from synod.worker.core.options import WorkerOptions
 from synod.worker.core.output.own_output import OwnOutput
@@ -31,10 +33,15 @@ def main(arguments: Sequence[str]) -> int:
 def replace_process(options: WorkerOptions) -> None:
     """Runs the worker in a new interpreter with this process's id, which frees the application that it has loaded."""
     signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
-    sys.stdout.flush()
     os.environ[_OPTIONS_VARIABLE] = json.dumps(vars(options))
     # The arguments only keep the process recognizable, for example for a health check with pgrep.
-    os.execv(sys.executable, [sys.executable, "-m", "synod", *sys.argv])
+    replace_with_supervisor(sys.argv)
+
+
+def replace_with_supervisor(arguments: Sequence[str]) -> NoReturn:
+    """Calls `main` in a new interpreter with this process's id."""
+    sys.stdout.flush()
+    os.execve(sys.executable, synod_launcher.command(__name__, *arguments), synod_launcher.environment())
 
 
 def run(options: WorkerOptions) -> int:
@@ -48,10 +55,11 @@ def run(options: WorkerOptions) -> int:
     _raise_open_file_limit()
 
     # grpc reads these variables when it is imported. The supervisor only spawns, so it needs no fork handlers.
-    child_environment = dict(os.environ)
+    child_environment = synod_launcher.environment()
     os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
-    from synod.worker.supervisor import supervise
+    with synod_launcher.libraries_first():
+        from synod.worker.supervisor import supervise
 
     restarts = False
     try:

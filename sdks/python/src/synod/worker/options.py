@@ -5,7 +5,6 @@ import ipaddress
 import math
 import os
 import re
-import secrets
 import socket
 import ssl
 from collections.abc import Mapping, Sequence
@@ -155,7 +154,7 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
         "--id",
         dest="worker_id",
         metavar="ID",
-        default=f"{socket.gethostname()[:54]}-{secrets.token_hex(4)}",
+        default=f"{socket.gethostname()[:54]}-{os.urandom(4).hex()}",
         help="unique in the cluster (default: the host name and a random suffix)",
     )
     add(

@@ -7,13 +7,13 @@ import os
 import signal
 import socket
 import subprocess
-import sys
 import time
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
 
+import synod_launcher
 from synod._journal.entries import OpenTry, ValueProblem, ValueRef
 from synod._secret_mask import SecretMask, combine_masks
 from synod.worker.core import messages, outcome, shared_state
@@ -325,7 +325,7 @@ class ChildProcess:
         if self._fork_server:
             self._fork_server.fork([*inherited, their_stdout, their_stderr])
         else:
-            child = [sys.executable, "-m", "synod.worker.child", str(their_work), str(their_stops), str(shared_fd)]
+            child = synod_launcher.command("synod.worker.child", str(their_work), str(their_stops), str(shared_fd))
             with process_tree.stop_signals_blocked():
                 # In a session of its own, the watchdog gets neither Ctrl-C nor Ctrl-Z from the supervisor's terminal.
                 self._watchdog = subprocess.Popen(

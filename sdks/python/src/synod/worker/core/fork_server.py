@@ -5,11 +5,11 @@ import os
 import signal
 import socket
 import subprocess
-import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 
+import synod_launcher
 from synod.worker.core import messages, shared_state
 from synod.worker.core.pipe import Pipe
 from synod.worker.core.system import host, process_tree
@@ -39,7 +39,7 @@ class ForkServer:
             shared.truncate(shared_state.SIZE_BYTES)
             fds = (their_work.fileno(), their_requests.fileno(), shared.fileno())
             self.process = subprocess.Popen(
-                [sys.executable, "-m", "synod.worker.child", *map(str, fds)],
+                synod_launcher.command("synod.worker.child", *map(str, fds)),
                 stdin=subprocess.DEVNULL,
                 pass_fds=(*fds, load.worker_file_fd, load.secrets_fd),
                 env=environment,

@@ -1,12 +1,9 @@
 """`manage.py synod_worker`."""
 
 import os
-import site
 import sys
-import sysconfig
 from argparse import ArgumentParser
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
 from django.conf import settings
@@ -44,7 +41,6 @@ class Command(BaseCommand):
             raise CommandError("The worker's processes need a settings module: set DJANGO_SETTINGS_MODULE.")
         if _settings.read().get("EAGER"):
             raise CommandError('SYNOD["EAGER"] is True, so tasks run where they are submitted: set it to False.')
-        os.environ["PYTHONPATH"] = os.pathsep.join(_project_paths())
         os.environ[_settings.WORKER_ID_VARIABLE] = options.worker_id
         # The system checks may have connected, and this process makes no more queries.
         connections.close_all()
@@ -67,10 +63,3 @@ def _variables() -> dict[str, str]:
         if not any(variables.get(prefix + key) for key in credentials):
             variables |= {prefix + key: value for key, value in credentials.items()}
     return variables
-
-
-def _project_paths() -> list[str]:
-    """The folder of manage.py and what it or --pythonpath has added, but not the folders of this Python itself."""
-    own = [sysconfig.get_path("stdlib"), *site.getsitepackages(), site.getusersitepackages()]
-    paths = [Path(entry).absolute() for entry in sys.path]
-    return [str(path) for path in paths if path.exists() and not any(map(path.is_relative_to, own))]
