@@ -1,14 +1,10 @@
-"""Adds `synod-worker` and the broker `synod://` to the `celery` command.
+"""Adds `synod-worker` to the `celery` command.
 
 Every `celery` command loads this module, whatever its broker. It lies outside the package `synod`, whose import would
 slow them all down, and it imports only what Celery has already imported.
 """
 
 import click
-from kombu.transport import TRANSPORT_ALIASES
-
-# A probe such as `celery -b synod:// inspect ping` has no application that could name the transport.
-TRANSPORT_ALIASES.setdefault("synod", "synod.celery:Transport")
 
 
 class _WorkerCommand(click.Command):

@@ -122,13 +122,12 @@ def test_the_plain_worker_answers_celerys_flags_by_naming_the_command(capsys: py
         assert "synod-worker" in capsys.readouterr().err, flag
 
 
-def test_the_entry_point_adds_only_a_command_and_an_alias_to_a_celery_with_another_broker() -> None:
+def test_the_entry_point_adds_only_a_command_to_a_celery_with_another_broker() -> None:
     program = """
-import sys, celery.bin.base, kombu.transport
-modules, aliases = set(sys.modules), dict(kombu.transport.TRANSPORT_ALIASES)
+import sys, celery.bin.base
+modules = set(sys.modules)
 import synod_celery_command
 assert set(sys.modules) - modules == {"synod_celery_command"}
-assert kombu.transport.TRANSPORT_ALIASES == aliases | {"synod": "synod.celery:Transport"}
 from celery.bin.celery import celery
 assert "synod-worker" in celery.commands
 celery.main(["-b", "memory://", "call", "anything"], standalone_mode=False)

@@ -6,8 +6,6 @@ from celery import Celery
 
 app = Celery()
 IS_ON_SYNOD = app.conf.broker_url == "synod://"
-if IS_ON_SYNOD:
-    app.conf.broker_transport = "synod.celery:Transport"
 
 
 def work(duration_ms: int, ends_file: str) -> None:

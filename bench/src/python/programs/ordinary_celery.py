@@ -11,7 +11,6 @@ from redis import Redis
 
 app = Celery(broker=os.environ["SERVER_URL"])
 if app.conf.broker_url == "synod://":
-    app.conf.broker_transport = "synod.celery:Transport"
     app.conf.broker_transport_options = {"limit_key": lambda _name, args, _kwargs: args[0]["customer"]}
 wait = app.task(name="wait", ignore_result=True)(ordinary_job.wait)
 

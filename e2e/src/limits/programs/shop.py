@@ -9,7 +9,6 @@ from celery import Celery
 
 app = Celery("shop")
 app.conf.broker_url = "synod://"
-app.conf.broker_transport = "synod.celery:Transport"
 app.conf.task_default_queue = "mail"
 
 

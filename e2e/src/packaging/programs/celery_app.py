@@ -3,7 +3,6 @@
 from celery import Celery
 
 app = Celery(broker="synod://", backend="file://.")
-app.conf.broker_transport = "synod.celery:Transport"
 
 
 @app.task(name="add")

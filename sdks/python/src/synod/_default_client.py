@@ -15,6 +15,9 @@ if TYPE_CHECKING:
 worker_connection: dict[str, Any] = {}
 """In a worker's process, the arguments with which a `Client` reaches the worker's cluster. Empty elsewhere."""
 
+broker_addresses: list[str] | None = None
+"""The hosts of Celery's broker URL, once Celery has connected. They take the place of `SYNOD_ADDRESS`."""
+
 run_blocking: Callable[..., Awaitable[Any]] = asyncio.to_thread
 """How `.adelay` calls the default client. `synod.django` replaces it, to choose the thread of eager tasks."""
 
@@ -46,7 +49,7 @@ def _create_client() -> Client:
     # The client is imported on first use, so that a worker's processes start quickly.
     from synod.client import Client
 
-    return Client(**worker_connection)
+    return Client(**worker_connection) if worker_connection else Client(broker_addresses)
 
 
 def _as_blocking(client: Any) -> Client:

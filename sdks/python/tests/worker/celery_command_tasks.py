@@ -12,7 +12,6 @@ from click import Option
 app = Celery("command")
 app.config_from_object(
     {
-        "CELERY_BROKER_TRANSPORT": "synod.celery:Transport",
         "CELERY_WORKER_PREFETCH_MULTIPLIER": 8,
         "CELERY_BEAT_SCHEDULE": {"tick": {"task": "tick", "schedule": 0.1, "options": {"queue": Path.cwd().name}}},
     },

@@ -34,6 +34,7 @@ class WrappingTask(Task):
 
 app = Celery("keyed", broker="synod://", task_cls=WrappingTask, set_as_current=False)
 app.conf.update(
+    # A released library, which needs this setting, runs this application too.
     broker_transport="synod.celery:Transport",
     broker_transport_options={"limit_key": os.environ.get("LIMIT_KEY", f"{__name__}.org_of") or None},
     result_backend=os.environ.get("RESULT_BACKEND"),

@@ -17,7 +17,6 @@ from celery import Celery, bootsteps, signals
 
 app = Celery("lifecycle", broker="synod://")
 app.conf.update(
-    broker_transport="synod.celery:Transport",
     result_backend=f"file://{os.getcwd()}",
     worker_concurrency=os.environ.get("CONCURRENCY", "5"),
     worker_max_memory_per_child=int(os.environ.get("MAX_KIB", "0")) or None,

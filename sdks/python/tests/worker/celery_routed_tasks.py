@@ -6,7 +6,6 @@ from typing import Any
 from celery import Celery, group
 
 app = Celery(broker="synod://", backend=f"file://{os.getcwd()}", set_as_current=False)
-app.conf.broker_transport = "synod.celery:Transport"
 
 
 def report_route(self: Any) -> list[str]:

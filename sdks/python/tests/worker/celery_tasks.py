@@ -16,7 +16,6 @@ from kombu import Exchange, Queue
 
 app = Celery("shop", broker="synod://", set_as_current=False)
 app.conf.update(
-    broker_transport="synod.celery:Transport",
     result_backend=f"file://{os.getcwd()}",
     result_chord_retry_interval=0.05,
     accept_content=["json"],

@@ -10,6 +10,7 @@ from celery import Celery, signals
 from celery.worker.request import Request
 
 app = Celery("tries", broker="synod://", set_as_current=False)
+# A released library, which needs this setting, runs this application too.
 app.conf.broker_transport = "synod.celery:Transport"
 app.conf.worker_prefetch_multiplier = int(os.environ.get("PREFETCH_MULTIPLIER", "4"))
 

@@ -42,7 +42,7 @@ class Project(Harness):
         shutil.copy(Path(__file__).with_name("celery_command_tasks.py"), directory)
         self.queue = directory.name
         self.app = Celery(broker="synod://", backend=f"file://{directory}", set_as_current=False)
-        self.app.conf.update(broker_transport="synod.celery:Transport", task_default_queue=self.queue)
+        self.app.conf.update(task_default_queue=self.queue)
 
     def start_worker(self, flags: str, app: str = "-A celery_command_tasks") -> subprocess.Popen[bytes]:
         worker_id = f"python-{os.urandom(4).hex()}"
@@ -146,7 +146,7 @@ def test_beat_sends_tasks_and_ends_with_its_worker(project: Project, pool: str, 
 
 
 def test_a_restart_keeps_the_flags_and_replaces_beat(project: Project) -> None:
-    settings = "broker_transport = 'synod.celery:Transport'\nimports = ['shared']\n"
+    settings = "imports = ['shared']\n"
     schedule = f"beat_schedule = {{'tick': dict(task='tick', schedule=0.1, options=dict(queue='{project.queue}'))}}"
     (project.directory / "settings.py").write_text(settings + schedule)
     (project.directory / "shared.py").write_text("import celery_command_tasks")

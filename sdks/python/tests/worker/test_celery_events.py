@@ -14,7 +14,7 @@ from celery import Celery
 from celery.events.state import State
 
 import synod
-from synod.celery._messages import TASK_LABELS
+from synod.celery._messages import task_labels
 from synod.celery._transport import publisher
 from synod.testing.cluster import LocalCluster
 
@@ -26,7 +26,6 @@ PLACEHOLDER = "waiting@synod"
 
 # Like a monitor, this application knows neither the tasks nor their results.
 app = Celery(broker="synod://", set_as_current=False)
-app.conf.broker_transport = "synod.celery:Transport"
 
 
 def send(name: str, *args: object, **options: object) -> Any:
@@ -196,7 +195,7 @@ def test_a_secret_payload_is_masked_in_the_error_of_a_failed_task(project: Proje
 
 def test_a_task_that_celery_has_not_sent_appears_under_its_own_id(project: Project, monitor: Monitor) -> None:
     payload = json.dumps({"args": [1]}).encode()
-    project.wait(project.client.submit({"handler": {"handler": "retry", "payload": payload}, "labels": TASK_LABELS}))
+    project.wait(project.client.submit({"handler": {"handler": "retry", "payload": payload}, "labels": task_labels()}))
     monitor.wait_for(type="task-succeeded", name="retry")
     (task,) = monitor.state.tasks.values()
     assert monitor.types_of(task.id) == ["received", "started", "retried", "received", "started", "succeeded"]

@@ -43,7 +43,7 @@ class Project(Harness):
         self.key_function = Mock(side_effect=org_of)
         backend = f"file://{directory}"
         self.app = Celery(broker="synod://", backend=backend, set_as_current=False)
-        self.app.conf.update(broker_transport="synod.celery:Transport", task_default_queue=self.queue)
+        self.app.conf.update(task_default_queue=self.queue)
         # Applications with equal options would share their connections.
         self.app.conf.broker_transport_options = {"limit_key": self.key_function, "client_name": self.queue}
         # Celery shares the tasks of other test modules with each new application.

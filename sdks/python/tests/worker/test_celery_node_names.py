@@ -23,7 +23,7 @@ HOST = socket.gethostname()
 CLAIM = """
 import sys
 from synod.worker.core.node_names import claim_default_name
-print(claim_default_name(sys.argv[1:]), flush=True)
+print(claim_default_name(sys.argv[1:], None), flush=True)
 sys.stdin.read()
 """
 

@@ -32,7 +32,7 @@ class Project(Harness):
         shutil.copy(Path(__file__).with_name("celery_lifecycle.py"), directory)
         (directory / "notes").touch()
         self.app = Celery(broker="synod://", backend=f"file://{directory}", set_as_current=False)
-        self.app.conf.update(broker_transport="synod.celery:Transport", task_default_queue=directory.name)
+        self.app.conf.update(task_default_queue=directory.name)
         self.worker = self.spawn("--celery=celery_lifecycle:app", f"--queues={directory.name}", *flags)
 
     def notes(self) -> list[str]:

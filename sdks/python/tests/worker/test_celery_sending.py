@@ -46,7 +46,7 @@ def spy(worker_cluster: LocalCluster) -> Iterator[Mock]:
 @pytest.fixture
 def app(queue: str, tmp_path: Path) -> Any:
     app = Celery(broker="synod://", backend=f"file://{tmp_path}", set_as_current=False)
-    app.conf.update(broker_transport="synod.celery:Transport", task_default_queue=queue)
+    app.conf.update(task_default_queue=queue)
     # Applications with equal options would share their connections.
     app.conf.broker_transport_options = {"client_name": queue}
     return app
@@ -107,7 +107,6 @@ def print_size(submission, next):
     print(len(submission.jobs))
     return next()
 app = celery.Celery(broker="synod://", backend="cache+memory://")
-app.conf.broker_transport = "synod.celery:Transport"
 celery.group(app.signature("member", queue="{queue}") for _ in range(10)).delay()
 """
     printed = subprocess.check_output([sys.executable, "-c", program], env=os.environ | worker_cluster.env, text=True)

@@ -27,7 +27,7 @@ import synod
 from synod.celery._control import run_command
 from synod.celery._inspection import revoked_ids
 from synod.celery._messages import TaskMessage
-from synod.celery._revocations import REVOCATIONS_QUEUE, purge
+from synod.celery._revocations import purge, revocations_queue
 from synod.celery._transport import publisher
 from synod.models import Attempt, Job, Worker
 from synod.testing.cluster import LocalCluster
@@ -301,7 +301,7 @@ def test_the_list_of_revoked_ids_leaves_out_a_report_that_waits(project: Project
     task_id = uuid.uuid4().hex
     app.control.revoke(task_id)
     report: Any = {"handler": "celery.report_cancellation"}
-    project.client.submit({"handler": report, "queue": REVOCATIONS_QUEUE, "delay": timedelta(hours=1)})
+    project.client.submit({"handler": report, "queue": revocations_queue(), "delay": timedelta(hours=1)})
     assert revoked_ids()[-1] == task_id
 
 

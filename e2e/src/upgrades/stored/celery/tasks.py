@@ -12,6 +12,7 @@ DAY_SECONDS = 86_400
 sys.tracebacklimit = 0
 
 app = Celery(broker="synod://")
+# A released library, which needs this setting, runs this application too.
 app.conf.broker_transport = "synod.celery:Transport"
 
 

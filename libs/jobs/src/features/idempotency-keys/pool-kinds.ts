@@ -10,8 +10,11 @@ import type { KeyPoolKind } from '../../model/records/jobs/idempotency-key.js';
 
 type Level = Pick<JobsState, 'featureLevel'>;
 
-/** Each Celery worker that sees a cancellation submits a report to this queue, with a key that merges the reports. */
-const CELERY_REPORTS = { queue: 'celery.revoked', keyPrefix: 'celery:' };
+/**
+ * Each Celery worker that sees a cancellation submits a report, with a key that merges the reports. The queue's name
+ * begins with the application's queue prefix, if it has one.
+ */
+const CELERY_REPORTS = { queue: /^(?:[\w-]+\.)?celery\.revoked$/, keyPrefix: 'celery:' };
 /** The BullMQ backend triggers the successor of a scheduler's run with this key, so that two upserts add one run. */
 const BULLMQ_SUCCESSOR_KEY = /^replaces j[0-9a-z]{16}$/;
 
@@ -27,7 +30,7 @@ export function poolKindOf(
   if (featureLevel < LASTING_KEYS_LEVEL) return hasGeneratedLifetime ? 'generated' : 'user';
   // The key that a coordinator derives from a write's id has a hash in place of the UUID.
   if (hasGeneratedLifetime && key.startsWith(GENERATED_KEY_PREFIX)) return 'generated';
-  return queue === CELERY_REPORTS.queue && key.startsWith(CELERY_REPORTS.keyPrefix) ? 'generated' : 'user';
+  return key.startsWith(CELERY_REPORTS.keyPrefix) && CELERY_REPORTS.queue.test(queue) ? 'generated' : 'user';
 }
 
 export function poolKindOfTrigger({ featureLevel }: Level, key: string): KeyPoolKind {

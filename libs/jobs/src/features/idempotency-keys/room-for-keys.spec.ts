@@ -95,6 +95,7 @@ it.each([
   ['a generated key of a trigger', () => trigger(MARKED)],
   ['a generated key of a backfill', () => backfill(MARKED)],
   ["the key of Celery's report of a revoked task", () => submission(`celery:${consumerId}:1.5`, 'celery.revoked')],
+  ['the key of such a report with a queue prefix', () => submission(`celery:${consumerId}:1.5`, 'shop.celery.revoked')],
   ["the key of BullMQ's successor of a run", () => trigger(`replaces ${consumerId}`)],
 ])("a full pool of users' keys doesn't refuse %s", (_, request) => {
   fillAll();

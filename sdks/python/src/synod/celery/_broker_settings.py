@@ -1,25 +1,25 @@
-"""Refuses the settings of another broker that Synod would ignore at the cost of a task. Senders check these too."""
+"""Reads a connection's settings, and refuses those of another broker that Synod would ignore at the cost of a task."""
 
+import re
 from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Any
 
 from celery.exceptions import ImproperlyConfigured
 
-_URL = "synod://"
+from synod.celery._broker_url import OWN_OPTIONS, SCHEME, BrokerUrl, parse_broker_url
 
 OBEYED_OPTIONS = {
+    *OWN_OPTIONS,
     "callback",
     "connect_retries_timeout",
     "deadletter_queue",
     "errback",
-    "inherit_limit_key",
     "interval_max",
     "interval_start",
     "interval_step",
-    "limit_key",
     "max_retries",
     "polling_interval",
-    "priority_order",
 }
 
 # These options of Redis, RabbitMQ and SQS don't decide whether a task runs, or which application runs it.
@@ -79,35 +79,74 @@ _DEFAULT_VIRTUAL_HOSTS = {"/", "0", "/0"}
 
 _HARMLESS_QUEUE_ARGUMENTS = {"x-expires", "x-ha-policy", "x-max-priority", "x-queue-mode", "x-queue-type"}
 
-_HOW_TO_SEPARATE = (
-    "Applications on one cluster share each queue of the same name, so one could run another's tasks. Give this "
-    "application a cluster of its own, or queue names of its own in task_default_queue, task_queues, task_routes and "
-    "-Q. Tasks that already wait on Synod stay in their queue, so keep a worker for it until it is empty."
-)
+# Without dots, no prefix begins with another, and a token for `PREFIX.*` covers exactly one application.
+_QUEUE_PREFIX = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,31}")
+# The revocations of applications without a prefix wait in the queue `celery.revoked`.
+_RESERVED_PREFIX = "celery"
 
 
-def check_connection(connection: Any) -> None:
-    """Raises ImproperlyConfigured unless Synod can do what kombu's connection asks for."""
+@dataclass(frozen=True)
+class BrokerSettings:
+    url: BrokerUrl
+    options: Mapping[str, Any]
+    """The transport options. A parameter of the URL replaces the option of the same name."""
+
+    @property
+    def queue_prefix(self) -> str | None:
+        """Is empty if the application has chosen to have no prefix, and None if it has not chosen."""
+        return self.options.get("queue_prefix")
+
+
+def broker_settings(connection: Any) -> BrokerSettings:
+    """Takes kombu's connection, and raises ImproperlyConfigured unless Synod can do what that asks for."""
+    url = parse_broker_url(connection.hostname or "")
     # kombu turns to the alternative URLs during an outage, and would leave tasks on a broker that nobody reads.
-    if any(url != _URL for url in (connection.hostname, *connection.alt)):
+    if any(alternative != connection.hostname for alternative in connection.alt):
         raise ImproperlyConfigured(
-            f'Set broker_url, and any broker_read_url or broker_write_url, to "{_URL}" alone. Give the '
-            f"cluster's address in SYNOD_ADDRESS. The URL can't name a database or a virtual host. {_HOW_TO_SEPARATE}"
+            "Give the broker one URL, without alternatives. The client fails over by itself if the URL lists the "
+            f"coordinators with commas, as in {SCHEME}a:7401,b:7401."
         )
+    settings = BrokerSettings(url, {**connection.transport_options, **url.options})
+    _check_queue_prefix(settings.queue_prefix)
     if str(connection.virtual_host) not in _DEFAULT_VIRTUAL_HOSTS:
-        raise ImproperlyConfigured(f"Synod has no virtual hosts. {_HOW_TO_SEPARATE} Then remove broker_vhost.")
-    for name, value in connection.transport_options.items():
+        require_choice_of_prefix(settings, "broker_vhost")
+    for name, value in settings.options.items():
         if name in _SEPARATING_OPTIONS:
             if value:
-                raise ImproperlyConfigured(
-                    f"Synod can't keep applications apart by {name}. {_HOW_TO_SEPARATE} "
-                    f"Then remove {name} from broker_transport_options."
-                )
+                require_choice_of_prefix(settings, f"the transport option {name}")
         elif name not in OBEYED_OPTIONS and name not in _HARMLESS_OPTIONS:
             raise ImproperlyConfigured(
                 f"Synod has no transport option {name!r}: remove it from broker_transport_options. "
-                "Synod's own options are limit_key, inherit_limit_key and priority_order."
+                f"Synod's own options are {', '.join(OWN_OPTIONS)}."
             )
+    return settings
+
+
+def check_url_path(settings: BrokerSettings) -> None:
+    """Only a connection that is opened is checked, because `celery report` creates one without the options."""
+    if settings.url.has_path:
+        require_choice_of_prefix(settings, "a database or a virtual host in the broker's URL")
+
+
+def require_choice_of_prefix(settings: BrokerSettings, separator: str) -> None:
+    """`separator` names the setting that has kept the application apart from others on its old broker."""
+    if settings.queue_prefix is None:
+        raise ImproperlyConfigured(
+            f"Synod doesn't keep applications apart by {separator}, so one could run another's tasks. Choose a prefix "
+            f"for this application's queues in the broker's URL, as in {SCHEME}a:7401?queue_prefix=shop, or choose "
+            "none with an empty queue_prefix= if no other application on the cluster has the same queue names. A new "
+            "prefix strands the tasks that already wait on Synod, so keep a worker without it until they have run."
+        )
+
+
+def _check_queue_prefix(prefix: object) -> None:
+    if prefix == _RESERVED_PREFIX:
+        raise ImproperlyConfigured(f"The queue_prefix {prefix!r} is reserved: use your application's name.")
+    if prefix not in (None, "") and not (isinstance(prefix, str) and _QUEUE_PREFIX.fullmatch(prefix)):
+        raise ImproperlyConfigured(
+            f"The queue_prefix {prefix!r} is invalid. Use up to 32 letters, digits, - and _, beginning with a letter "
+            "or a digit, as in shop-staging. Synod puts a dot between the prefix and the queue's name."
+        )
 
 
 def check_queue_arguments(queue: str, arguments: Mapping[str, object]) -> None:

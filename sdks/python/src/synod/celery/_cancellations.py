@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Any
 import synod
 from synod.celery._delivery import Delivery
 from synod.celery._limit_keys import sending_for
-from synod.celery._messages import TASK_LABELS, TaskMessage
-from synod.celery._revocations import PURGED, REVOCATIONS_QUEUE
+from synod.celery._messages import TaskMessage, task_labels
+from synod.celery._revocations import PURGED, revocations_queue
 from synod.celery._worker_state import WorkerState
 from synod.worker.core.termination import signal_in
 
@@ -57,7 +57,7 @@ class Cancellations:
         # Without jobs in the events, each cancellation in any queue would cost each worker a request.
         with client.events(types=["cancelRequested"], cursor=cursor, with_jobs=True) as events:
             if not cursor:
-                for job in client.list(labels=TASK_LABELS, states=["assigned", "running", "cancelled"]):
+                for job in client.list(labels=task_labels(), states=["assigned", "running", "cancelled"]):
                     self._submit_report(job)
                 self._save_cursor(events.cursor)
             for event in events:
@@ -71,11 +71,12 @@ class Cancellations:
 
     def _submit_report(self, job: Job) -> None:
         required = job.spec.get("worker_labels", {})
-        is_ours = TASK_LABELS.items() <= job.spec.get("labels", {}).items() and required.items() <= self._labels.items()
+        is_task = task_labels().items() <= job.spec.get("labels", {}).items()
+        is_ours = is_task and required.items() <= self._labels.items()
         is_recent = job.finished_at is None or datetime.now(timezone.utc) - job.finished_at < _CATCH_UP
         # Celery leaves purged tasks pending too.
         if is_ours and is_recent and job.cancel_requested and job.cancel_reason != PURGED:
-            report = self.handler.job(job.job_id, queue=REVOCATIONS_QUEUE, worker_labels=required)
+            report = self.handler.job(job.job_id, queue=revocations_queue(), worker_labels=required)
             key = f"celery:{job.job_id}:{(job.retried_at or job.submitted_at).timestamp()}"
             synod.default_client().submit(report, idempotency_key=key)
 

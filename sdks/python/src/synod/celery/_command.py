@@ -12,11 +12,12 @@ import sys
 from typing import NoReturn
 
 import click
-from celery.exceptions import SecurityError
+from celery.exceptions import ImproperlyConfigured, SecurityError
 from celery.platforms import create_pidlock, maybe_drop_privileges
 from celery.utils.nodenames import node_format
 from click.core import ParameterSource
 
+from synod.celery._broker_settings import BrokerSettings, broker_settings
 from synod.celery._command_line import DEFAULT_APP, CommandLine
 from synod.celery._flags import WorkerFlags
 from synod.worker.command import replace_with_supervisor
@@ -35,6 +36,10 @@ def start_worker(context: click.Context) -> NoReturn:
         arguments = [*worker_arguments(flags, line), *shlex.split(os.environ.get("SYNOD_WORKER_FLAGS", ""))]
     except ValueError as error:
         context.fail(f"SYNOD_WORKER_FLAGS is invalid: {error}")
+    try:
+        arguments += _broker_arguments(broker_settings(root.obj.app.connection_for_write()))
+    except ImproperlyConfigured as error:
+        raise click.ClickException(str(error)) from error
     try:
         maybe_drop_privileges(uid=flags.values["uid"], gid=flags.values["gid"])
     except (KeyError, OSError, SecurityError) as error:
@@ -60,6 +65,14 @@ def worker_arguments(flags: WorkerFlags, line: CommandLine) -> list[str]:
         arguments += ["--processes=1", f"--concurrency={flags.thread_count}", "--no-preload"]
     elif flags.values.get("pool_start_method") == "spawn":
         arguments.append("--no-preload")
+    return arguments
+
+
+def _broker_arguments(settings: BrokerSettings) -> list[str]:
+    """As flags, the URL's hosts take precedence over the variables."""
+    arguments = [f"--celery-queue-prefix={settings.queue_prefix}"] if settings.queue_prefix else []
+    if addresses := ",".join(settings.url.addresses):
+        arguments += [f"--address={addresses}", f"--submit-address={addresses}"]
     return arguments
 
 

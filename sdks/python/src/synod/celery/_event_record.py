@@ -10,6 +10,7 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from synod._progress_values import MAX_VALUE_BYTES
+from synod.celery._cluster import queue_prefix
 
 if TYPE_CHECKING:
     from synod._secret_mask import SecretMask
@@ -51,7 +52,8 @@ class EventRecord:
             events = [_with_masked_error(event, mask) for event in events]
         while True:
             shortened = [{name: _shorten(value, limit) for name, value in event.items()} for event in events]
-            text = json.dumps({_KEY: shortened, "uuid": self._task_id}, separators=(",", ":"), default=str)
+            record = {_KEY: shortened, "uuid": self._task_id, "prefix": queue_prefix()}
+            text = json.dumps(record, separators=(",", ":"), default=str)
             if len(text) <= MAX_VALUE_BYTES:
                 return text
             if limit > 100:
@@ -61,10 +63,12 @@ class EventRecord:
 
 
 def read_record(attempt: Attempt) -> list[Event] | None:
-    """Returns None if the attempt has no record. The task itself may have reported another progress value."""
+    """Returns None unless a worker with this queue prefix has left a record. A task may report other progress too."""
     if not attempt.progress_value or not attempt.progress_value.startswith(f'{{"{_KEY}":'):
         return None
     record = json.loads(attempt.progress_value)
+    if record.get("prefix", "") != queue_prefix():
+        return None
     identity = {"uuid": record["uuid"]} if record["uuid"] else {}
     return [event | identity for event in record[_KEY]]
 

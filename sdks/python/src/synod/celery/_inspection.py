@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, TypeVar
 
 import synod
 from synod._warnings import warn_once
-from synod.celery._messages import TASK_LABELS, TaskMessage, queue_name
+from synod.celery._messages import TaskMessage, queue_name, task_labels
 from synod.celery._nodes import node_name, queues_of
-from synod.celery._revocations import REVOCATIONS_QUEUE
+from synod.celery._revocations import revocations_queue
 from synod.celery._task_description import describe_task, inline_payload
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ def find_tasks(worker: Worker, nodes: dict[str, Worker], task_ids: Iterable[str]
     queues = _represented_queues(worker, nodes)
     found = {}
     for task_id in task_ids:
-        for job in synod.default_client().list(unique_key=task_id, labels=TASK_LABELS):
+        for job in synod.default_client().list(unique_key=task_id, labels=task_labels()):
             if job.job_id in held[: worker.capacity]:
                 found[task_id] = ("active", _task_info(job, worker, is_active=True))
             elif job.job_id in held:
@@ -59,7 +59,7 @@ def find_tasks(worker: Worker, nodes: dict[str, Worker], task_ids: Iterable[str]
 
 
 def revoked_ids() -> list[str]:
-    jobs = synod.default_client().list(queue=REVOCATIONS_QUEUE, states=["waiting"])
+    jobs = synod.default_client().list(queue=revocations_queue(), states=["waiting"])
     # The reports of cancellations wait in this queue too, and have no key.
     task_ids = (job.spec["unique_key"] for job in jobs if "unique_key" in job.spec)
     return _newest(task_ids, "revoked ids")[::-1]
@@ -68,7 +68,7 @@ def revoked_ids() -> list[str]:
 def _waiting_jobs(queue: str) -> list[Job]:
     """Returns no jobs for a queue that the token can't read, because a worker may consume such queues too."""
     try:
-        jobs = synod.default_client().list(queue=queue, labels=TASK_LABELS, states=["waiting"])
+        jobs = synod.default_client().list(queue=queue, labels=task_labels(), states=["waiting"])
         return _newest(jobs, f"scheduled tasks of the queue {queue}")
     except synod.PermissionDeniedError:
         return []
@@ -104,7 +104,7 @@ def _held_jobs(worker: Worker) -> list[Job]:
 
 def _is_task(job: Job) -> bool:
     """A worker also runs jobs of its own for revocations. Any other job is a task, even if Celery has not sent it."""
-    return job.spec["queue"] != REVOCATIONS_QUEUE
+    return job.spec["queue"] != revocations_queue()
 
 
 def _task_info(job: Job, worker: Worker, *, is_active: bool = False, safe: bool = False) -> TaskInfo:
@@ -129,7 +129,7 @@ def _task_info(job: Job, worker: Worker, *, is_active: bool = False, safe: bool 
 
 def _arguments(job: Job) -> tuple[object, object] | None:
     """Returns None for a format such as pickle, because decoding it could run the sender's code in this process."""
-    is_sent_by_celery = TASK_LABELS.items() <= job.spec.get("labels", {}).items()
+    is_sent_by_celery = task_labels().items() <= job.spec.get("labels", {}).items()
     # Thousands of tasks may be scheduled, so only the payloads of a worker's few tasks are downloaded.
     is_downloaded = is_sent_by_celery and "payload_ref" in job.spec["handler"] and job.state != "waiting"
     if not is_downloaded and "body" not in inline_payload(job):

@@ -14,13 +14,13 @@ from celery.utils.time import maybe_iso8601, maybe_make_aware
 from kombu.utils import json
 
 import synod
+from synod.celery._cluster import queue_prefix
 from synod.celery._submission import submit_jobs
 
 if TYPE_CHECKING:
     from synod.models import Job, JobSpec
 
-TASK_LABELS = {"celery": "task"}
-"""Tells the jobs of Celery's tasks from other jobs in their queues."""
+TASK_LABEL = "celery"
 QUEUE_LABEL_PREFIX = "celery.queue/"
 CONTINUES_LABEL = "celery.continues"
 """On the job with which a task continues, the id of the task's previous job."""
@@ -104,13 +104,13 @@ class TaskMessage:
 
     def submit_after(self, job_id: str) -> str:
         """Submits the job with which the task of `job_id` continues."""
-        return submit_jobs([{**self.job_spec(), "labels": TASK_LABELS | {CONTINUES_LABEL: job_id}}])[0]
+        return submit_jobs([{**self.job_spec(), "labels": task_labels() | {CONTINUES_LABEL: job_id}}])[0]
 
     def job_spec(self) -> JobSpec:
         spec: JobSpec = {
             "handler": {"handler": handler_name(self.headers["task"]), "payload": json.dumps(vars(self)).encode()},
             "queue": queue_name(self.queue),
-            "labels": TASK_LABELS,
+            "labels": task_labels(),
             "worker_labels": queue_label(self.queue),
             "priority": self.job_priority,
             # The unique key is only an index for finding the job. Celery runs a task twice if its id is sent twice.
@@ -128,6 +128,11 @@ class TaskMessage:
         return spec
 
 
+def task_labels() -> dict[str, str]:
+    """Tells the jobs of this application's tasks from other jobs, including the tasks of another queue prefix."""
+    return {TASK_LABEL: _with_prefix("task")}
+
+
 def queue_label(queue: str) -> dict[str, str]:
     """The label of the workers that consume a queue, whose name may be a member of a string enum."""
     return {QUEUE_LABEL_PREFIX + queue_name(queue): str.__str__(queue)}
@@ -138,7 +143,17 @@ def handler_name(task_name: str) -> str:
 
 
 def queue_name(queue: str) -> str:
-    return _valid_name(queue, "._-", 64)
+    """Returns the cluster's name for a queue of Celery. A name that has to be shortened keeps its prefix."""
+    return _valid_name(_with_prefix(queue), "._-", 64)
+
+
+def without_prefix(queue: str) -> str:
+    """Takes the cluster's name for a queue."""
+    return queue.removeprefix(_with_prefix(""))
+
+
+def _with_prefix(name: str) -> str:
+    return ".".join((queue_prefix(), name)) if queue_prefix() else name
 
 
 def _valid_name(name: str, punctuation: str, max_characters: int) -> str:

@@ -1,4 +1,4 @@
-"""The cluster's Celery workers, under the node names by which Celery's tools know them."""
+"""The Celery workers with this process's queue prefix, under the node names by which Celery's tools know them."""
 
 from __future__ import annotations
 
@@ -7,8 +7,9 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 import synod
+from synod.celery._cluster import queue_prefix
 from synod.celery._messages import QUEUE_LABEL_PREFIX
-from synod.worker.core.node_names import NODE_NAME_LABEL
+from synod.worker.core.node_names import NODE_NAME_LABEL, PREFIX_LABEL
 
 if TYPE_CHECKING:
     from synod.models import Worker
@@ -18,7 +19,7 @@ def online_nodes() -> dict[str, Worker]:
     """Among workers with the same node name, the newest has it, and any other is named after its id."""
     nodes: dict[str, Worker] = {}
     for worker in sorted(synod.default_client().workers(), key=lambda worker: -worker.incarnation):
-        if worker.state == "online" and queues_of(worker):
+        if worker.state == "online" and queues_of(worker) and worker.labels.get(PREFIX_LABEL, "") == queue_prefix():
             name = node_name(worker)
             nodes[f"{worker.worker_id}@{worker.host}" if name in nodes else name] = worker
     return nodes

@@ -7,6 +7,8 @@ from celery._state import _get_active_apps
 from celery.exceptions import ImproperlyConfigured
 from kombu.transport import virtual
 
+from synod.celery._broker_url import SCHEME
+
 CONTROL_SUFFIX = ".pidbox"
 """Ends the names of the exchanges and queues for remote commands and their replies."""
 
@@ -18,7 +20,7 @@ _declared_bindings: set[tuple[str, str, str]] = set()
 def applications() -> list[Any]:
     """The applications that send to Synod. `current_app` differs between threads, and needn't be the sender."""
     apps = list(_get_active_apps())
-    return [app for app in apps if app.configured and "synod://" in str(app.conf.broker_write_url)]
+    return [app for app in apps if app.configured and SCHEME in str(app.conf.broker_write_url)]
 
 
 def _configured_bindings() -> Iterator[tuple[str, Any, str]]:

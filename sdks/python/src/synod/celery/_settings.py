@@ -14,8 +14,15 @@ from celery.utils.imports import symbol_by_name
 from celery.worker.state import REVOKE_EXPIRES
 from kombu.transport.base import to_rabbitmq_queue_arguments
 
-from synod.celery._broker_settings import OBEYED_OPTIONS, check_queue_arguments
+from synod.celery._broker_settings import (
+    OBEYED_OPTIONS,
+    broker_settings,
+    check_queue_arguments,
+    require_choice_of_prefix,
+)
+from synod.celery._cluster import join_cluster
 from synod.celery._limits import NO_LIMITS_IN_THREADS
+from synod.celery._result_backend import check_result_backend
 from synod.celery._revocations import REVOCATION_LIFETIME
 from synod.celery._transport import Transport
 
@@ -37,20 +44,19 @@ UNSENT_SIGNALS = ("task_rejected", "task_unknown")
 
 
 def check_settings(app: Any) -> None:
-    """Raises ImproperlyConfigured if tasks or their results would go astray."""
-    for connect in (app.connection_for_write, app.connection_for_read):
-        # Creating the transport checks the connection's settings.
-        if not app.conf.broker_transport or not isinstance(connect().transport, Transport):
-            raise ImproperlyConfigured('Set broker_transport to "synod.celery:Transport", and broker_url to "synod://"')
+    """Raises ImproperlyConfigured if tasks or their results would go astray. Also joins the URL's cluster."""
+    for connection in (app.connection_for_write(), app.connection_for_read()):
+        settings = broker_settings(connection)
+        if not isinstance(connection.transport, Transport):
+            raise ImproperlyConfigured("Remove broker_transport, which names the transport of another broker")
+        join_cluster(settings)
+    check_result_backend(app)
     if str(app.backend_cls or app.conf.result_backend).partition(":")[0] == "rpc":
         raise ImproperlyConfigured("The result_backend rpc:// needs a message broker: use a database, Redis or none")
     if app.conf.task_protocol != 2:
         raise ImproperlyConfigured("Set task_protocol to 2, which is Celery's default")
     if app.conf.control_exchange != DEFAULTS["control_exchange"]:
-        raise ImproperlyConfigured(
-            "Synod can't keep applications apart by control_exchange: revoke and inspect reach the whole cluster. "
-            "Remove the setting. If another application must not revoke these tasks, give each a cluster of its own."
-        )
+        require_choice_of_prefix(settings, "control_exchange")
     if app.conf.worker_consumer != DEFAULTS["worker_consumer"]:
         raise ImproperlyConfigured(f"Remove worker_consumer, because {_NO_CONSUMER}. A task's Request class does run.")
     if REVOCATION_LIFETIME.total_seconds() < REVOKE_EXPIRES:
@@ -118,10 +124,10 @@ def differences_from_celery(app: Any, *, has_threads: bool, has_celery_flags: bo
         if queue.exchange and queue.exchange.type == "fanout":
             yield f"the broadcast queue {queue.alias or queue.name} in task_queues gets no tasks"
     has_max_priority = any("x-max-priority" in (queue.queue_arguments or {}) for queue in app.amqp.queues.values())
-    if has_max_priority and "priority_order" not in conf.broker_transport_options:
+    if has_max_priority and "priority_order" not in broker_settings(app.connection_for_write()).options:
         yield (
             "priority 0 goes first, as on Redis, despite task_queue_max_priority or x-max-priority: "
-            'add "priority_order": "rabbitmq" to broker_transport_options'
+            "add priority_order=rabbitmq to the broker's URL"
         )
     has_limits = any(task.time_limit or task.soft_time_limit for task in app.tasks.values())
     if has_threads and (has_limits or conf.task_time_limit or conf.task_soft_time_limit):

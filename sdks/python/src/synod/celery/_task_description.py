@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from celery.utils.saferepr import saferepr
 
+from synod.celery._messages import without_prefix
+
 if TYPE_CHECKING:
     from synod.models import Job
 
@@ -18,7 +20,7 @@ def describe_task(job: Job) -> dict[str, Any]:
     """Returns the fields that all events of the task have. The arguments are texts, which a sender can mask."""
     message = inline_payload(job)
     headers = message.get("headers", {})
-    queue = message.get("queue", job.spec.get("queue"))
+    queue = message.get("queue", without_prefix(job.spec["queue"]))
     route = message.get("properties", {}).get("delivery_info") or {}
     return {
         "uuid": headers.get("id") or job.spec.get("unique_key"),

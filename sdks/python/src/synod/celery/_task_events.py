@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from synod.celery._event_record import Event, read_record
-from synod.celery._messages import SENT_EVENT_PROPERTY, TASK_LABELS
+from synod.celery._messages import SENT_EVENT_PROPERTY, task_labels
 from synod.celery._task_description import describe_task, inline_payload
 from synod.worker.core.termination import signal_in
 
@@ -144,7 +144,7 @@ def _error_of(attempt: Attempt | None) -> Event:
 
 def _was_sent(job: Job) -> bool:
     """Whether Celery has sent the job. The task of any other job, such as a schedule's, gets its id from its worker."""
-    if "handler" not in job.spec or not TASK_LABELS.items() <= job.spec.get("labels", {}).items():
+    if "handler" not in job.spec or not task_labels().items() <= job.spec.get("labels", {}).items():
         return False
     return "unique_key" in job.spec or "headers" in inline_payload(job)
 

@@ -16,12 +16,14 @@ from kombu.transport.base import to_rabbitmq_queue_arguments
 
 import synod
 from synod.celery._batches import batch_groups, batches_by_connection
-from synod.celery._broker_settings import check_connection, check_queue_arguments
+from synod.celery._broker_settings import broker_settings, check_queue_arguments
+from synod.celery._cluster import join_cluster
 from synod.celery._control import run_command
 from synod.celery._errors import ClusterUnavailable, as_broker_errors
 from synod.celery._event_channel import EventChannel, drop_published_event, is_event_exchange, is_event_queue
 from synod.celery._limit_keys import KeyFunction, inheritance_option, key_properties, load_key_function
-from synod.celery._messages import SENT_EVENT_PROPERTY, TASK_LABELS, TaskMessage, queue_name
+from synod.celery._messages import SENT_EVENT_PROPERTY, TaskMessage, queue_name, task_labels
+from synod.celery._result_backend import check_result_backend
 from synod.celery._revocations import UNSTARTED, purge
 from synod.celery._routing import CONTROL_SUFFIX, applications
 from synod.celery._submission import submit_jobs
@@ -99,7 +101,7 @@ class Channel(EventChannel):
     def _size(self, queue: str) -> int:
         if self._is_publishing or queue.endswith(CONTROL_SUFFIX) or is_event_queue(queue):
             return 0
-        return synod.default_client().count(queue=queue_name(queue), labels=TASK_LABELS, states=UNSTARTED).total
+        return synod.default_client().count(queue=queue_name(queue), labels=task_labels(), states=UNSTARTED).total
 
     @as_broker_errors(is_repeatable=True)
     def _purge(self, queue: str) -> int:
@@ -173,21 +175,30 @@ class Transport(virtual.Transport):
 
     def __init__(self, client: Any, **kwargs: Any) -> None:
         super().__init__(client, **kwargs)
-        check_connection(client)
-        order = client.transport_options.get("priority_order", "redis")
+        self.settings = broker_settings(client)
+        # A list with one URL would make kombu parse that URL by its own rules at each retry.
+        client.cycle = None
+        order = self.settings.options.get("priority_order", "redis")
         if order not in _PRIORITY_SIGNS:
             raise ImproperlyConfigured(f'The transport option priority_order is "redis" or "rabbitmq", not {order!r}')
         self.priority_sign = _PRIORITY_SIGNS[order]
-        self.inherit_limit_key = inheritance_option(client.transport_options)
+        self.inherit_limit_key = inheritance_option(self.settings.options)
+
+    def as_uri(self, uri: str, include_password: bool = False, mask: str = "**") -> str:
+        """kombu's own method fails on a list of hosts. A valid URL has no password to hide."""
+        return uri
 
     @cached_property
     def key_function(self) -> KeyFunction | None:
         """Imported at its first use, because its module may need Django to be set up."""
-        return load_key_function(self.client.transport_options.get("limit_key"))
+        return load_key_function(self.settings.options.get("limit_key"))
 
     @as_broker_errors(is_repeatable=True)
     def establish_connection(self) -> Any:
         """Makes a call, because health checks take a connection as proof that the broker is up."""
+        for app in applications():
+            check_result_backend(app)
+        join_cluster(self.settings)
         client = synod.default_client()
         if self.client in _failed_connections:
             # The client's deadline has passed once. From here on, kombu's retry policy decides how long to wait.

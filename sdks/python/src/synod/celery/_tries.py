@@ -27,8 +27,8 @@ from synod.celery._delivery import Delivery
 from synod.celery._event_record import EventRecord
 from synod.celery._limit_keys import sending_for
 from synod.celery._limits import has_rate_limit, wait_for_rate_limit
-from synod.celery._messages import LIMIT_KEY_PROPERTY, TASK_LABELS, TaskMessage, handler_name
-from synod.celery._revocations import REVOCATIONS_QUEUE, is_revoked
+from synod.celery._messages import LIMIT_KEY_PROPERTY, TASK_LABEL, TaskMessage, handler_name
+from synod.celery._revocations import is_revoked, revocations_queue
 from synod.celery._transport import publisher
 from synod.celery._worker_state import WorkerState
 from synod.worker.core.child.journal_store import ClusterStore
@@ -47,14 +47,13 @@ def needs_of(app: Any) -> Needs:
     """Returns what the supervisor has to do for the tries of the application's tasks."""
     tasks = app.tasks.values()
     direct = [task for task in tasks if not (task.acks_late or has_rate_limit(task) or signals.task_received.receivers)]
-    (message_label,) = TASK_LABELS
     return Needs(
         may_prefetch=app.conf.worker_prefetch_multiplier != 1 and not app.conf.get("worker_disable_prefetch"),
-        watched_queue=REVOCATIONS_QUEUE,
+        watched_queue=revocations_queue(),
         journaled_handlers=frozenset(handler_name(task.name) for task in tasks),
         start_prefix=_START_PREFIX,
         direct_start_handlers=frozenset(handler_name(task.name) for task in direct),
-        message_label=message_label,
+        message_label=TASK_LABEL,
     )
 
 

@@ -2,6 +2,7 @@
 
 import sys
 import threading
+from collections.abc import Mapping
 from datetime import timedelta
 from typing import Any
 
@@ -17,15 +18,17 @@ from celery.utils.nodenames import default_nodename, host_format
 from kombu.utils import json
 
 import synod
+from synod.celery._broker_settings import broker_settings
 from synod.celery._cancellations import Cancellations
+from synod.celery._cluster import is_same_cluster, queue_prefix
 from synod.celery._command_line import DEFAULT_APP, CommandLine, copy_flags_to_settings
 from synod.celery._lifecycle import Lifecycle
 from synod.celery._limit_keys import inheritance_option, load_key_function
 from synod.celery._logging import complete_logging
 from synod.celery._main_process import MainProcess
-from synod.celery._messages import handler_name, queue_label, queue_name
+from synod.celery._messages import handler_name, queue_label, queue_name, without_prefix
 from synod.celery._pool_process import PoolProcess, announce_exit
-from synod.celery._revocations import revocation
+from synod.celery._revocations import revocation_handler
 from synod.celery._settings import (
     check_application,
     check_settings,
@@ -43,7 +46,7 @@ from synod.worker.core.child.application import Application
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.process import Process
 from synod.worker.core.messages import Exit, Load, Ready
-from synod.worker.core.node_names import NODE_NAME_LABEL
+from synod.worker.core.node_names import NODE_NAME_LABEL, PREFIX_LABEL
 
 # A task that sends another task, such as the next one of its chain, waits out an outage of the cluster.
 _CALL_DEADLINE = timedelta(days=1)
@@ -66,6 +69,16 @@ def _node_name(hostname: str | None) -> str:
     return name
 
 
+def _check_supervisors_cluster(addresses: list[str], load: Load) -> None:
+    """Only `celery synod-worker` reads the broker's URL before it starts the supervisor."""
+    if addresses and not is_same_cluster(addresses, load.addresses):
+        raise ImproperlyConfigured(
+            f"The broker's URL names {','.join(addresses)}, but this worker was started for "
+            f"{','.join(load.addresses)}. Start it with `celery -A {load.celery} synod-worker`, "
+            "or give the URL's hosts in --address."
+        )
+
+
 class CeleryApplication(Application):
     def __init__(self, load: Load, process: Process) -> None:
         line = CommandLine.parse(load.celery_command) if load.celery_command else None
@@ -79,6 +92,8 @@ class CeleryApplication(Application):
         self._has_threads = load.concurrency > 1
         self._state = WorkerState(load.worker_file_fd)
         options: dict[str, Any] = line.worker_options(app) if line else {"loglevel": load.log_level}
+        broker = broker_settings(app.connection_for_write())
+        _check_supervisors_cluster(broker.url.addresses, load)
         check_settings(app)
         has_fixed_size = self._has_threads or not load.has_default_processes
         if has_fixed_size:
@@ -98,8 +113,8 @@ class CeleryApplication(Application):
         # install themselves. That worker is never started.
         self._worker = app.Worker(**options)
         # A wrong path stops the worker now, instead of breaking its first chain.
-        load_key_function(app.conf.broker_transport_options.get("limit_key"))
-        if (inherit := inheritance_option(app.conf.broker_transport_options)) is not None:
+        load_key_function(broker.options.get("limit_key"))
+        if (inherit := inheritance_option(broker.options)) is not None:
             process.inherit_limit_key = inherit
         self._processes = load.processes if has_fixed_size else self._worker.concurrency
         if line:
@@ -115,7 +130,7 @@ class CeleryApplication(Application):
             self.labels |= queue_label(queue)
         self._cancellations = Cancellations(self._worker, self._state, self.labels)
         tasks = map(self._handler_for, app.tasks.values())
-        super().__init__(load, process, find_handlers([revocation, self._cancellations.handler, *tasks]))
+        super().__init__(load, process, find_handlers([revocation_handler(), self._cancellations.handler, *tasks]))
         self._lifecycle = Lifecycle(self._worker, self._worker_started)
         self._pool_process = PoolProcess(self._worker, process)
         self._acts_as_main = False
@@ -138,6 +153,8 @@ class CeleryApplication(Application):
         soft_shutdown_seconds = float(self._app.conf.get("worker_soft_shutdown_timeout") or 0)
         needs = tuple(needs_of(self._app))
         labels = self.labels | {NODE_NAME_LABEL: self._worker.hostname}
+        if queue_prefix():
+            labels[PREFIX_LABEL] = queue_prefix()
         ready = ready._replace(
             labels=labels, needs=needs, processes=self._processes, soft_shutdown_seconds=soft_shutdown_seconds
         )
@@ -167,12 +184,18 @@ class CeleryApplication(Application):
     def _check_queue(self, spec: JobSpec) -> None:
         """A job that Celery has not sent, such as a schedule's, may reach any application with a task of its name."""
         queue = spec.get("queue", _DEFAULT_QUEUE)
-        if not spec.get("worker_labels") and queue not in (_DEFAULT_QUEUE, *map(queue_name, self.labels.values())):
+        if not self._is_meant_for_this_worker(queue, spec.get("worker_labels", {})):
             raise ImproperlyConfigured(
                 f"The task has not run, because this worker doesn't consume the queue {queue} and may belong to "
-                "another application. Give the job the worker label celery.queue/QUEUE=QUEUE, where QUEUE is a queue "
-                "of the workers that should run it."
+                "another application. Give the job the worker label celery.queue/QUEUE=QUEUE, or with a queue_prefix "
+                "celery.queue/PREFIX.QUEUE=QUEUE, where QUEUE is a queue of the workers that should run it."
             )
+
+    def _is_meant_for_this_worker(self, queue: str, required_labels: Mapping[str, str]) -> bool:
+        if queue_prefix() and without_prefix(queue) == queue:
+            # Outside the prefix, only a label that no other application's worker has can choose this worker.
+            return any(label == PREFIX_LABEL or label in self.labels for label in required_labels)
+        return bool(required_labels) or queue in map(queue_name, (_DEFAULT_QUEUE, *self.labels.values()))
 
     def _purge_once(self) -> None:
         """Without a main process, each process of the pool comes here, including those that replace others."""

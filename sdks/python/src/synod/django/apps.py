@@ -54,7 +54,7 @@ def _create_client() -> "synod.Client":
         from synod.django._eager import EagerClient
 
         return EagerClient()
-    return synod.Client(**_settings.client_arguments())
+    return synod.Client(**{"address": _default_client.broker_addresses, **_settings.client_arguments()})
 
 
 async def _run_blocking(function: Callable[..., Any], /, *args: Any) -> Any:

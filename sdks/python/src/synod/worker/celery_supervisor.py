@@ -11,7 +11,7 @@ from typing import Any
 from synod.worker.core import messages
 from synod.worker.core.child_process import ChildProcess
 from synod.worker.core.errors import WorkerError
-from synod.worker.core.node_names import NODE_NAME_LABEL, claim_default_name, claim_name
+from synod.worker.core.node_names import NODE_NAME_LABEL, PREFIX_LABEL, claim_default_name, claim_name
 from synod.worker.core.supervisor import EXIT_TIMEOUT_SECONDS, Supervisor, Urgency
 from synod.worker.core.tasks import race
 from synod.worker.core.termination import signal_in
@@ -29,7 +29,8 @@ class CelerySupervisor(Supervisor):
         super().__init__(*arguments)
         self._has_claimed_name = not self._options.hostname
         if not self._options.hostname:
-            self._options = replace(self._options, hostname=claim_default_name(self._options.addresses))
+            name = claim_default_name(self._options.addresses, self._options.celery_queue_prefix)
+            self._options = replace(self._options, hostname=name)
         self._pool.is_held = self._options.preload
         self._pool.starts_successors_early = False
         self._is_on_terminal = os.isatty(1)
@@ -77,13 +78,13 @@ class CelerySupervisor(Supervisor):
             self.capacity = self._runner.capacity = self._options.capacity
             self._knows_pool_size.set()
         if not self._has_claimed_name:
-            self._claim_given_name(ready.labels[NODE_NAME_LABEL])
+            self._claim_given_name(ready.labels[NODE_NAME_LABEL], ready.labels.get(PREFIX_LABEL))
         super()._child_ready(ready)
 
-    def _claim_given_name(self, name: str) -> None:
+    def _claim_given_name(self, name: str, prefix: str | None) -> None:
         """Takes the name as Celery has expanded it. As in Celery, a worker keeps a name that is already in use."""
         self._has_claimed_name = True
-        if not claim_name(name, self._options.addresses):
+        if not claim_name(name, self._options.addresses, prefix):
             _logger.warning(
                 "Another worker of this host is named %s too, and only the newer one answers to that name. "
                 "Give each worker its own --hostname.",

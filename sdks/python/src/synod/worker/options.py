@@ -62,8 +62,9 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
         help="the node name with --celery, such as mail@%%h (default: celery@%%h, or celery2@%%h and so on for the "
         "further workers of a host)",
     )
-    # Only `celery synod-worker` gives these two flags.
+    # Only `celery synod-worker` gives these flags.
     worker.add_argument("--celery-command", help=argparse.SUPPRESS)
+    worker.add_argument("--celery-queue-prefix", help=argparse.SUPPRESS)
     worker.add_argument("--remove-at-exit", help=argparse.SUPPRESS)
     add_flags(worker, environment)
     for argument in arguments:

@@ -19,6 +19,8 @@ class Load(NamedTuple):
     has_default_processes: bool
     concurrency: int
     log_level: str
+    addresses: list[str]
+    """The coordinators to which the supervisor connects."""
     connection: dict[str, Any]
     """The arguments of the default client."""
     reload: bool

@@ -11,8 +11,10 @@ class WorkerOptions:
     celery: str | None
     celery_command: str | None
     """The command line of `celery synod-worker`, if that has started the worker."""
+    celery_queue_prefix: str | None
+    """The queue prefix that the command has read from the application."""
     remove_at_exit: str | None
-    """The file of that command's `--pidfile`."""
+    """The file of the command's `--pidfile`."""
     hostname: str | None
     """Celery's node name, whose defaults and placeholders Celery fills in."""
     processes: int

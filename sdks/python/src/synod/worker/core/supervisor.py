@@ -283,6 +283,7 @@ class Supervisor:
             options.has_default_processes,
             options.concurrency,
             options.log_level,
+            options.addresses,
             options.client_arguments,
             options.reload,
             options.preload,
