@@ -8,6 +8,7 @@ import { freeBasePort } from '../harness/ports.js';
 import { AppProcess, ROOT, runToEnd, shell } from '../harness/processes.js';
 import { SnippetRun } from '../harness/snippets.js';
 import { RUN_TYPESCRIPT_FILES } from '../harness/typescript-files.js';
+import { installUv } from '../harness/uv.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 
 interface BillOfMaterials {
@@ -19,11 +20,23 @@ jest.setTimeout(20 * 60_000);
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 const kubernetes = findProgram('kubernetes.mjs');
 
+const INSTALL_COMMANDS = {
+  pip: 'python3 -m venv env && env/bin/pip install --no-compile',
+  uv: 'uv venv env && uv pip install --python env',
+};
+
 let clone: string;
 let release: string;
 
 function wheel(): string {
   return join(release, `synod-${version}-py3-none-any.whl`);
+}
+
+/** Returns the requirements for the wheel's lower bound of Celery, and for the kombu of the same release. */
+function oldestCelery(): string {
+  const project = readFileSync(join(ROOT, 'sdks/python/pyproject.toml'), 'utf8');
+  const oldest = /"celery>=([\d.]+)"/.exec(project)?.[1] ?? '';
+  return `celery==${oldest} kombu==${oldest}`;
 }
 
 function edit(file: string, from: string | RegExp, to: string): void {
@@ -197,14 +210,26 @@ describe('an empty folder with only the files of a release', () => {
     expect(await run.follow('docs/using/from-bullmq.md')).toBeGreaterThan(0);
   });
 
-  it('a Celery task runs, and its sender gets the result', async () => {
-    await shell(directory, `python3 -m venv env; env/bin/pip install --no-compile '${wheel()}[celery]'`, env);
-    cpSync(join(__dirname, 'programs/celery_app.py'), join(directory, 'celery_app.py'));
-    const args = ['-m', 'synod', 'worker', '--celery', 'celery_app:app', '--processes', '1'];
-    const worker = spawn('env/bin/python', args, { cwd: directory, env, stdio: ['ignore', 'ignore', 'inherit'] });
+  it.each([
+    ['pip', 'oldest'],
+    ['pip', 'newest'],
+    ['uv', 'oldest'],
+    ['uv', 'newest'],
+  ] as const)('after an installation with %s, a URL is enough for the %s Celery', async (installer, age) => {
+    const cwd = createWorkDirectory('synod-celery-');
+    const packages = `'${wheel()}[celery]' ${age === 'oldest' ? oldestCelery() : ''}`;
+    await shell(cwd, `${INSTALL_COMMANDS[installer]} ${packages}`, { ...env, ...installUv() });
+    cpSync(join(__dirname, 'programs/celery_app.py'), join(cwd, 'celery_app.py'));
+
+    const address = env['SYNOD_ADDRESS'] ?? '';
+    const url = `synod://${address},${address}?queue_prefix=${installer}-${age}`;
+    const withUrl = { ...env, SYNOD_ADDRESS: undefined, CELERY_BROKER_URL: url };
+    const args = ['-A', 'celery_app', 'synod-worker', '-c', '1'];
+    const worker = spawn('env/bin/celery', args, { cwd, env: withUrl, stdio: ['ignore', 'ignore', 'inherit'] });
     const exited = once(worker, 'exit');
     try {
-      expect(await Promise.race([shell(directory, 'env/bin/python celery_app.py', env), exited])).toBe('42\n');
+      expect(await Promise.race([shell(cwd, 'env/bin/python celery_app.py', withUrl), exited])).toBe('42\n');
+      expect(await shell(cwd, 'env/bin/celery inspect ping', withUrl)).toContain('1 node online');
     } finally {
       worker.kill('SIGTERM');
       await exited;

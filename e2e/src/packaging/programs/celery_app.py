@@ -1,8 +1,8 @@
-"""A Celery application. As a script, it sends one task and prints the result."""
+"""A Celery application whose broker is in CELERY_BROKER_URL. As a script, it sends one task and prints the result."""
 
 from celery import Celery
 
-app = Celery(broker="synod://", backend="file://.")
+app = Celery(backend="file://.")
 
 
 @app.task(name="add")

@@ -173,7 +173,6 @@ from celery import Celery
 from secrets import API_KEY
 
 app = Celery("shop")
-app.conf.broker_transport = "synod.celery:Transport"
 
 @app.task(name="interpreter")
 def interpreter():

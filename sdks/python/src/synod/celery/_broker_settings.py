@@ -79,7 +79,7 @@ _DEFAULT_VIRTUAL_HOSTS = {"/", "0", "/0"}
 
 _HARMLESS_QUEUE_ARGUMENTS = {"x-expires", "x-ha-policy", "x-max-priority", "x-queue-mode", "x-queue-type"}
 
-# Without dots, no prefix begins with another, and a token for `PREFIX.*` covers exactly one application.
+# A prefix has no dots, because the queue `b.c` of the prefix `a` would be the queue `c` of the prefix `a.b`.
 _QUEUE_PREFIX = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,31}")
 # The revocations of applications without a prefix wait in the queue `celery.revoked`.
 _RESERVED_PREFIX = "celery"
