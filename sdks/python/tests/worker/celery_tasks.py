@@ -23,11 +23,11 @@ app.conf.update(
 )
 
 
-def note(name: str, line: object) -> int:
+def note(name: object, line: object) -> int:
     """Returns how many lines the file has now."""
-    with open(name, "a") as file:
+    with open(str(name), "a") as file:
         file.write(f"{line}\n")
-    return len(Path(name).read_text().splitlines())
+    return len(Path(str(name)).read_text().splitlines())
 
 
 @signals.worker_ready.connect

@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import signal
+import uuid
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
@@ -171,6 +172,32 @@ def test_a_task_is_revoked_once_whether_it_waits_runs_or_expires(project: Projec
     assert monitor.has(uuid=waiting.id, terminated=False, hostname=PLACEHOLDER)
     assert monitor.has(uuid=running.id, terminated=True, signum=signal.SIGTERM, hostname=NODE)
     assert monitor.has(uuid=expired.id, expired=True)
+
+
+def test_an_id_that_is_a_uuid_is_its_text_in_events_and_remote_commands(project: Project, monitor: Monitor) -> None:
+    ids = {name: uuid.uuid4() for name in ("task_id", "root_id", "parent_id", "group_id")}
+    running, waiting = send("hold", **ids), send("echo", 1, task_id=uuid.uuid4(), countdown=600)
+    texts = {"uuid": str(running.id), "root_id": str(ids["root_id"]), "parent_id": str(ids["parent_id"])}
+    monitor.wait_for(type="task-started", **texts)
+    inspect = app.control.inspect([NODE])
+    assert [task["id"] for task in inspect.active()[NODE]] == [str(running.id)]
+    assert str(waiting.id) in [task["request"]["id"] for task in inspect.scheduled()[NODE]]
+    state, task = inspect.query_task(running.id)[NODE][str(running.id)]
+    assert (state, task["id"]) == ("active", str(running.id))
+
+    waiting.revoke()
+    running.revoke(terminate=True)
+    for result in (waiting, running):
+        monitor.wait_for(type="task-revoked", uuid=str(result.id))
+        assert str(result.id) in inspect.revoked()[NODE]
+
+
+def test_a_retry_of_a_task_whose_id_is_a_uuid_keeps_its_job_and_its_key(project: Project, monitor: Monitor) -> None:
+    task_id = uuid.uuid4()
+    send("retry", 1, task_id=task_id, limit_key="acme")
+    monitor.wait_for(type="task-succeeded", uuid=str(task_id))
+    (job,) = project.client.list(unique_key=str(task_id))
+    assert (job.spec["limit_key"], len(job.attempts)) == ("acme", 2)
 
 
 def test_stored_and_secret_payloads_are_not_shown(project: Project, monitor: Monitor) -> None:

@@ -87,7 +87,7 @@ def key_properties(published: dict[str, Any], function: KeyFunction | None, inhe
     Raises ValueError if the application's own send gets no valid key.
     """
     headers, running, task = published["headers"], _running.message, _running.task
-    if running and headers["id"] == running.task_id and headers["retries"] > running.headers["retries"]:
+    if running and str(headers["id"]) == running.task_id and headers["retries"] > running.headers["retries"]:
         key, origin = _key_of_retry(running), _origin_of(running)
     elif running and (task.name == CHORD_UNLOCK or not is_sent_by_application(task)):
         key, origin = _key_of_later_task(published, function, inherit, running), _origin_of(running)

@@ -7,6 +7,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from celery.utils.saferepr import saferepr
+from kombu.utils.json import object_hook
 
 from synod.celery._messages import without_prefix
 
@@ -23,16 +24,23 @@ def describe_task(job: Job) -> dict[str, Any]:
     queue = message.get("queue", without_prefix(job.spec["queue"]))
     route = message.get("properties", {}).get("delivery_info") or {}
     return {
-        "uuid": headers.get("id") or job.spec.get("unique_key"),
+        "uuid": _id_text(headers.get("id")) or job.spec.get("unique_key"),
         "name": headers.get("shadow") or headers.get("task") or job.spec["handler"]["handler"],
         "args": headers.get("argsrepr") or _repr_of(message, "args"),
         "kwargs": headers.get("kwargsrepr") or _repr_of(message, "kwargs"),
-        "root_id": headers.get("root_id"),
-        "parent_id": headers.get("parent_id"),
+        "root_id": _id_text(headers.get("root_id")),
+        "parent_id": _id_text(headers.get("parent_id")),
         "queue": queue,
         "exchange": route.get("exchange", ""),
         "routing_key": route.get("routing_key", queue),
     }
+
+
+def _id_text(header: object) -> str | None:
+    """A sender may give an id as a UUID, which kombu's JSON writes as an object."""
+    if header is None:
+        return None
+    return str(object_hook(header) if isinstance(header, dict) else header)
 
 
 def _repr_of(call: dict[str, Any], field: str) -> str:
