@@ -66,6 +66,10 @@ export const PYTHON = [
         'Tries of a Celery task in one job. The next try is a new job.',
         count(`${SOURCE}/celery/_tries.py`, 'MAX_TRIES_PER_JOB'),
       ],
+      [
+        'Retries of a Celery task that go before the tasks that wait in its queue',
+        count(`${SOURCE}/celery/_tries.py`, 'RETRIES_THAT_KEEP_THEIR_PLACE'),
+      ],
     ],
   },
 ];

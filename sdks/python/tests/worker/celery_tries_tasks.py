@@ -51,7 +51,7 @@ def _work(self: Any, gate: str = ".", retries: int = 0, revokes: str | None = No
     if crashes:
         os._exit(1)
     if self.request.retries < retries:
-        raise self.retry(countdown=0)
+        raise self.retry(countdown=0, max_retries=retries)
 
 
 app.task(name="early", bind=True)(_work)

@@ -29,6 +29,7 @@ from synod.celery._inspection import revoked_ids
 from synod.celery._messages import TaskMessage
 from synod.celery._revocations import purge, revocations_queue
 from synod.celery._transport import publisher
+from synod.celery._tries import RETRIES_THAT_KEEP_THEIR_PLACE
 from synod.models import Attempt, Job, Worker
 from synod.testing.cluster import LocalCluster
 from synod.worker.core.supervisor import _SWEEP_INTERVAL_SECONDS
@@ -295,6 +296,18 @@ def test_a_retry_survives_a_kill_that_follows_it_and_waits_for_its_countdown(pro
     project.client.retry(job.job_id)
     project.finished_jobs()
     assert project.notes()[task_id] == ["asked", "retried"]
+
+
+def test_a_task_that_keeps_retrying_lets_a_waiting_task_go_first(project: Project) -> None:
+    retries = RETRIES_THAT_KEEP_THEIR_PLACE + 3
+    polling, waiting = project.send("early", retries=retries), project.send("early")
+    project.start_worker(PREFETCH_MULTIPLIER="1")
+    project.await_notes(2)
+    until(lambda: len(project.notes()[polling]) == retries + 1)
+    order = [line.split()[0] for line in (project.directory / "notes").read_text().splitlines()]
+    assert order.index(waiting) <= RETRIES_THAT_KEEP_THEIR_PLACE + 1
+    # Once no task waits, the retries stay in their job again.
+    assert len(list(project.client.list(unique_key=polling))) <= 2
 
 
 def test_the_list_of_revoked_ids_leaves_out_a_report_that_waits(project: Project) -> None:

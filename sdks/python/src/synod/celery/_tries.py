@@ -27,7 +27,7 @@ from synod.celery._delivery import Delivery
 from synod.celery._event_record import EventRecord
 from synod.celery._limit_keys import sending_for
 from synod.celery._limits import has_rate_limit, wait_for_rate_limit
-from synod.celery._messages import LIMIT_KEY_PROPERTY, TASK_LABEL, TaskMessage, handler_name
+from synod.celery._messages import LIMIT_KEY_PROPERTY, TASK_LABEL, TaskMessage, handler_name, queue_name
 from synod.celery._revocations import is_revoked, revocations_queue
 from synod.celery._transport import publisher
 from synod.celery._worker_state import WorkerState
@@ -38,6 +38,8 @@ from synod.worker.core.messages import Needs
 MAX_TRIES_PER_JOB = 50
 _MAX_CHANGE_CHARACTERS = 2_048
 _MAX_DELAY = timedelta(days=365)
+RETRIES_THAT_KEEP_THEIR_PLACE = 3
+"""Celery's default `max_retries`. A later retry lets the tasks that wait go first."""
 # How often a crash is reported to Celery if the report itself fails, as it does while the result backend is down.
 _MAX_CRASH_REPORTS = 5
 _START_PREFIX = "start of try "
@@ -287,9 +289,28 @@ class Tries:
             and self._number < MAX_TRIES_PER_JOB
             and len(self._changes_to(message)) <= _MAX_CHANGE_CHARACTERS
             and _delay_of(message) <= _MAX_DELAY
+            and not self._would_starve_others(message)
             # A task runs on after its job has given it up as lost, but it can't retry within that job any more.
             and (context.cancelled or synod.default_client().check_fence(context.job_id, context.fencing_token).current)
         )
+
+    def _would_starve_others(self, message: TaskMessage) -> bool:
+        """A job keeps its place in its queue, so tasks that poll could keep the tasks that they wait for from running.
+
+        A new job joins the back of the queue, as any retry does on Redis. If no task waits, both places are the same.
+        """
+        if message.is_redelivered or message.headers["retries"] <= RETRIES_THAT_KEEP_THEIR_PLACE:
+            return False
+        if self._context.cancelled:
+            # A new job would escape the cancellation.
+            return False
+        try:
+            ready = synod.default_client().list(queue=queue_name(message.queue), states=["ready"], page_size=2)
+            # The cluster may still show this job as ready, if the job was prefetched.
+            return any(job.job_id != self._context.job_id for job in ready)
+        except synod.PermissionDeniedError:
+            # A worker may consume a queue that its token can neither read nor submit to.
+            return False
 
     def _changes_to(self, message: TaskMessage) -> str:
         headers = {name: value for name, value in message.headers.items() if value != self._message.headers.get(name)}
