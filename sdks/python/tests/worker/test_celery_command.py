@@ -167,6 +167,14 @@ def test_celerys_own_worker_names_the_command(project: Project) -> None:
     assert "synod-worker" in outcome.stdout + outcome.stderr
 
 
+def test_the_log_of_a_worker_that_celery_multi_has_started_says_what_to_do(project: Project) -> None:
+    files = f"--pidfile={project.directory}/%n.pid --logfile={project.directory}/%n.log"
+    assert project.celery(f"multi start first -A celery_command_tasks -b synod:// -P solo {files}").returncode == 0
+    log = project.directory / "first.log"
+    until(lambda: log.exists() and "`celery multi` starts only" in log.read_text())
+    until(lambda: not (project.directory / "first.pid").exists())
+
+
 SHOP = """
 import os, sys
 from celery import Celery

@@ -28,7 +28,10 @@ def start_worker(context: click.Context) -> NoReturn:
     flags = WorkerFlags(root, context.args)
     app = _app_name(root)
     if app is None:
-        context.fail("The worker's processes import the application by its name: give that name with -A.")
+        context.fail(
+            "The worker's processes import the application by its name: give that name with -A. "
+            "If an older Celery drops the -A of app.start, set the variable APP to that name."
+        )
     line = CommandLine(app, context.args, is_quiet=root.obj.quiet, has_no_color=root.obj.no_color)
     for warning in flags.warnings():
         click.echo(f"warning: {warning}", err=True)
@@ -85,5 +88,7 @@ def _app_name(root: click.Context) -> str | None:
     option = next(it for it in root.command.params if it.name == "app")
     if root.get_parameter_source("app") == ParameterSource.COMMANDLINE:
         texts, *_ = root.command.make_parser(root).parse_args(sys.argv[1:])
-        return texts.get("app")
+        # The arguments of `app.start` are not in `sys.argv`.
+        if "app" in texts:
+            return texts["app"]
     return option.resolve_envvar_value(root)

@@ -38,7 +38,8 @@ _RECONNECTION = Request(
 )
 _ONLY_TASKS = (
     "Synod carries only Celery's tasks, in protocol 2. Start `celery synod-worker` in place of "
-    "`celery worker`, and use another result backend than rpc://."
+    "`celery worker`, and use another result backend than rpc://. `celery multi` starts only `celery worker`: "
+    "let a service manager, such as systemd, start each `celery synod-worker` instead."
 )
 
 # Celery sends a remote command on one connection, and reads the replies from another.
