@@ -12,6 +12,7 @@ import { keepOnlyClassNames } from './lib/class-names.mjs';
 import { licencesOf } from './lib/licences.mjs';
 import { longWithoutUmd } from './lib/long-without-umd.mjs';
 import { packedReadme } from './lib/packing.mjs';
+import { buildPreload } from './lib/preload.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const source = join(ROOT, 'libs/client');
@@ -30,6 +31,7 @@ try {
   const metafile = await bundleCode();
   for (const [name, peer] of Object.entries(INTEGRATIONS)) await buildIntegration(name, peer);
   checkBundlable();
+  await buildPreload(join(source, 'src/bullmq/preload'), join(target, 'bullmq'));
   bundleTypes();
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
   writeFileSync(join(target, 'THIRD_PARTY_LICENSES.txt'), licencesOf(metafile));
@@ -68,7 +70,7 @@ function manifest() {
     description,
     license,
     type: 'module',
-    sideEffects: false,
+    sideEffects: ['./bullmq/register.js'],
     engines: { node: engines.node ?? readJson(join(ROOT, 'package.json')).engines.node },
     main: './index.cjs',
     types: './index.d.ts',
@@ -77,6 +79,7 @@ function manifest() {
       './testing': entry('testing'),
       './opentelemetry': entry('opentelemetry'),
       './bullmq': entry('bullmq'),
+      './bullmq/register': { types: './bullmq/register.d.ts', default: './bullmq/register.js' },
       './package.json': './package.json',
     },
     // A narrower range of bullmq would keep npm from installing the client beside BullMQ 5. `useSynod` checks the version.

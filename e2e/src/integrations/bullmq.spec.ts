@@ -12,6 +12,7 @@ import { ROOT, runToEnd, until, untilPasses, type LocalCluster } from '../index.
 import { testDifferences } from './bullmq-differences.spec-support.js';
 import { testKeptWork } from './bullmq-kept-work.spec-support.js';
 import { testLimitKeys } from './bullmq-limit-keys.spec-support.js';
+import { testPreload } from './bullmq-preload.spec-support.js';
 import { documentedStatuses, readDeclarations } from './bullmq-surface.js';
 
 const HOUR_MS = 3_600_000;
@@ -1028,6 +1029,8 @@ describe('BullMQ on a cluster that requires tokens', () => {
     workerToken: () => tokens.worker,
     open,
   });
+
+  testPreload({ cluster: () => cluster, programs });
 
   testDifferences({
     cluster: () => cluster,

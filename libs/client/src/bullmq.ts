@@ -6,9 +6,10 @@ import { settingsOf } from './arguments/settings.js';
 import { createBackend } from './bullmq/backend.js';
 import { Connection } from './bullmq/connection.js';
 import { withEnvironment } from './bullmq/environment.js';
-import { installHooks } from './bullmq/hooks.js';
+import { warn } from './bullmq/errors.js';
 import { checkNamespace } from './bullmq/names.js';
-import { markRedirected } from './bullmq/redis/copies.js';
+import { processState } from './bullmq/process-state.js';
+import { redirect } from './bullmq/redirect.js';
 import type { LimitKeyFunction, SynodClientOptions } from './index.js';
 
 export { withLimitKey } from './index.js';
@@ -82,7 +83,13 @@ export function useSynod(given: UseSynodOptions = {}): void {
   }
   if (options.prefix !== undefined) checkNamespace(options.prefix, 'The option prefix of useSynod()');
   const connection = new Connection(withEnvironment(options));
-  installHooks(library);
-  markRedirected(library);
-  library.setDefaultBackendFactory((name, settings, role) => createBackend(connection, name, settings, role));
+  redirect(library, (name, settings, role) => createBackend(connection, name, settings, role));
+  const state = processState();
+  if (library === installedBullmq) state.options = connection.options;
+  if (state.hasUsedVariables && Object.keys(options).length > 0) {
+    warn(
+      'A Queue, Worker, QueueEvents or FlowProducer that was created before useSynod() has only the settings of the ' +
+        'variables. Call useSynod() in a module that you import first.',
+    );
+  }
 }

@@ -78,6 +78,7 @@ function loadLimitKey(path: string | undefined): LimitKeyFunction | undefined {
 /** Loads CommonJS or an ES module. It can't wait for `import()`, because BullMQ creates a backend in a constructor. */
 function loadModule(file: string): unknown {
   // Bundlers would replace an imported `createRequire` with their own.
+  // eslint-disable-next-line no-restricted-syntax -- this loads a module, and neither watches nor patches the runtime
   const load = process.getBuiltinModule('node:module').createRequire(file);
   try {
     return load(file);

@@ -40,7 +40,7 @@ function hookRedis({ RedisQueueBackend: { prototype } }: typeof Bullmq): void {
     const method = Reflect.get(prototype, name) as (...args: unknown[]) => never;
     prototype[name] = function (...args: unknown[]) {
       warn(
-        'A Queue, Worker or FlowProducer of this process is still on Redis. Call useSynod() before it is created, in a module that you import first.',
+        'A Queue, Worker or FlowProducer of this process is still on Redis. Call useSynod() before it is created, in a module that you import first, and give it no backend factory of its own.',
       );
       return method.apply(this, args);
     };

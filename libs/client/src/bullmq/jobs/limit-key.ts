@@ -12,7 +12,8 @@ export function setLimitKey(spec: HandlerJob, limitKey: LimitKeyFunction | undef
   } catch (cause) {
     const subject = `the job ${JSON.stringify(job.name)} of the queue ${JSON.stringify(job.queueName)}`;
     const reason = cause instanceof Error ? cause.message : String(cause);
-    const error = new Error(`The function limitKey of useSynod() failed for ${subject}: ${reason}`, { cause });
+    const source = 'The function limitKey of useSynod() or SYNOD_BULLMQ_LIMIT_KEY';
+    const error = new Error(`${source} failed for ${subject}: ${reason}`, { cause });
     throw Object.assign(error, { code: 'SYNOD_LIMIT_KEY' });
   }
 }

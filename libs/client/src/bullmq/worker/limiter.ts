@@ -68,7 +68,7 @@ export class Limiter {
   }
 
   private get advice(): string {
-    return `give useSynod() a token with the role operator, or set the --default-rate of the queue ${this.scope.queue} with "synod queue set"`;
+    return `give useSynod() or SYNOD_TOKEN a token with the role operator, or set the --default-rate of the queue ${this.scope.queue} with "synod queue set"`;
   }
 
   private async checkQuietly(): Promise<void> {

@@ -22,7 +22,7 @@ function unreadableJobs(): Error {
   return refusal(
     "A worker whose process can't read its jobs",
     'it could not obey maxStalledCount or attempts, so it leaves the jobs that it must read in their queue. ' +
-      'Give useSynod() a token with the role submitter besides its workerToken. It must cover all queues of a flow.',
+      'Give useSynod() or SYNOD_TOKEN a token with the role submitter besides its workerToken. It must cover all queues of a flow.',
   );
 }
 
@@ -89,7 +89,9 @@ function keepsItsId({ opts: { jobId, parent, removeOnComplete } }: Envelope): bo
 /** Warns if a job runs again where Redis would not have let it. */
 function warnOfRepeat(previous: Attempt | undefined, skipStalledCheck = false): void {
   if (previous?.errorType === START_UNKNOWN)
-    warn('A lost worker had prefetched a job, and may have run it already. useSynod({ prefetch: false }) avoids that.');
+    warn(
+      'A lost worker had prefetched a job, and may have run it already. useSynod({ prefetch: false }) or SYNOD_BULLMQ_PREFETCH=false avoids that.',
+    );
   if (previous?.state === 'lost' && skipStalledCheck)
     warn("On Synod, a lost worker's jobs run again despite skipStalledCheck. Use maxStalledCount: 0 to fail them.");
 }
