@@ -164,6 +164,19 @@ def test_the_urls_hosts_win_over_the_variable(monkeypatch: pytest.MonkeyPatch) -
     assert default_urls() == ["http://127.0.0.1:8101", "http://127.0.0.1:8102"]
 
 
+def test_the_urls_hosts_apply_to_the_client_of_djangos_settings() -> None:
+    program = """
+import celery, django, django.conf, synod
+from synod.celery._settings import check_settings
+django.conf.settings.configure(INSTALLED_APPS=["synod.django"], SYNOD={"TOKEN": "synod_secret"})
+django.setup()
+check_settings(celery.Celery(broker="synod://127.0.0.1:8001"))
+settings = synod.default_client()._calls.settings
+assert ([it.port for it in settings.endpoints], settings.token) == ([8101], "synod_secret")
+"""
+    subprocess.run([sys.executable, "-c", program], check=True)
+
+
 @pytest.mark.parametrize("second", ["synod://127.0.0.1:8002", "synod://"])
 def test_a_process_refuses_a_second_cluster(second: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("SYNOD_ADDRESS", "127.0.0.1:9001")

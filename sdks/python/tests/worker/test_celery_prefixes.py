@@ -54,10 +54,12 @@ class Stages(Harness):
     def start_worker(self, prefix: str) -> None:
         worker_id = f"stage-{prefix or 'none'}"
         variables = self.variables(prefix) | {"SYNOD_WORKER_FLAGS": f"--id {worker_id}"}
+        if prefix == "shop":
+            variables |= self._shop_credentials
         self._workers[worker_id] = subprocess.Popen(
             [*CELERY, "-A", "celery_prefixed_tasks", "synod-worker", "-c", "1", "-Q", f"mail,only-{prefix}"],
             cwd=self.directory,
-            env=variables | (self._shop_credentials if prefix == "shop" else {}),
+            env=variables,
         )
         self.await_registration(self._workers[worker_id])
 
