@@ -176,16 +176,16 @@ def test_the_log_of_a_worker_that_celery_multi_has_started_says_what_to_do(proje
 
 
 SHOP = """
-import os, sys
+import os, secrets, sys
 from celery import Celery
-from secrets import API_KEY
 
 app = Celery("shop")
 
 @app.task(name="interpreter")
 def interpreter():
     return {
-        "key": API_KEY,
+        # Some versions of Celery have already loaded the standard library's module.
+        "key": getattr(secrets, "API_KEY", None),
         "path": sys.path,
         "options": [list(sys.flags), sys.warnoptions, sys._xoptions],
         "customized": getattr(sys.modules.get("sitecustomize"), "__file__", None),

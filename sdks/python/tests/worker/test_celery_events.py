@@ -192,14 +192,6 @@ def test_an_id_that_is_a_uuid_is_its_text_in_events_and_remote_commands(project:
         assert str(result.id) in inspect.revoked()[NODE]
 
 
-def test_a_retry_of_a_task_whose_id_is_a_uuid_keeps_its_job_and_its_key(project: Project, monitor: Monitor) -> None:
-    task_id = uuid.uuid4()
-    send("retry", 1, task_id=task_id, limit_key="acme")
-    monitor.wait_for(type="task-succeeded", uuid=str(task_id))
-    (job,) = project.client.list(unique_key=str(task_id))
-    assert (job.spec["limit_key"], len(job.attempts)) == ("acme", 2)
-
-
 def test_stored_and_secret_payloads_are_not_shown(project: Project, monitor: Monitor) -> None:
     large = send("echo", "x" * 2_000_000)
     payload = json.dumps({"args": ["hunter2"]}).encode()

@@ -310,6 +310,13 @@ def test_a_task_that_keeps_retrying_lets_a_waiting_task_go_first(project: Projec
     assert len(list(project.client.list(unique_key=polling))) <= 2
 
 
+def test_a_retry_of_a_task_whose_id_is_a_uuid_keeps_its_job_and_its_key(project: Project) -> None:
+    app.send_task("early", kwargs={"retries": 1}, task_id=uuid.uuid4(), queue=project.queue, limit_key="acme")
+    project.start_worker()
+    (job,) = project.finished_jobs()
+    assert (job.state, job.spec["limit_key"], len(job.attempts)) == ("succeeded", "acme", 2)
+
+
 def test_the_list_of_revoked_ids_leaves_out_a_report_that_waits(project: Project) -> None:
     task_id = uuid.uuid4().hex
     app.control.revoke(task_id)

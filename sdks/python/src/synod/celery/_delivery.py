@@ -128,7 +128,7 @@ class Delivery:
         # Celery renews Django's database connections only around a task, and the backend may use one of them.
         _close_old_django_connections()
         backend = self._task.backend
-        return None if isinstance(backend, DisabledBackend) else backend.get_state(self._request.id)
+        return None if isinstance(backend, DisabledBackend) else backend.get_state(self._message.task_id)
 
 
 def _close_old_django_connections() -> None:

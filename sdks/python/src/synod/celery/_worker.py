@@ -1,5 +1,6 @@
 """Loads a Celery application into a process of the worker, and offers each of its tasks as a handler."""
 
+import importlib
 import sys
 import threading
 from collections.abc import Mapping
@@ -84,6 +85,9 @@ class CeleryApplication(Application):
         line = CommandLine.parse(load.celery_command) if load.celery_command else None
         # Applications tell a worker from a web server by these arguments.
         sys.argv[:] = ["celery", "-A", str(load.celery), "worker", *(line.arguments if line else [])]
+        if line:
+            # The application then finds the same modules loaded as under Celery's command, whatever its files' names.
+            importlib.import_module("celery.bin.celery")
         process.keeps_context = True
         synod.set_default_client(
             lambda: Client(**load.connection, deadline=_CALL_DEADLINE, connect_deadline=_CALL_DEADLINE)
