@@ -4,7 +4,12 @@ Every `celery` command loads this module, whatever its broker. It lies outside t
 slow them all down, and it imports only what Celery has already imported.
 """
 
+import os
+
 import click
+
+_FIRST_DIRECTORY = os.getcwd()
+"""The working directory before Celery obeys --workdir."""
 
 
 class _WorkerCommand(click.Command):
@@ -19,7 +24,7 @@ class _WorkerCommand(click.Command):
         with synod_launcher.libraries_first():
             from synod.celery._command import start_worker
 
-        start_worker(ctx)
+        start_worker(ctx, _FIRST_DIRECTORY)
 
 
 command = _WorkerCommand("synod-worker", help="Start a worker for Synod.")

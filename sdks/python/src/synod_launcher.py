@@ -45,16 +45,32 @@ def libraries_first() -> Iterator[None]:
 
 def interpreter_options(command_line: list[str]) -> list[str]:
     """Returns the options that precede Python's script, `-m` or `-c`."""
-    options: list[str] = []
+    return _read_up_to_arguments(iter(command_line[1:]))
+
+
+def program_arguments(command_line: list[str]) -> list[str]:
+    """Returns what follows Python's script, or the value of `-m` or `-c`."""
     words = iter(command_line[1:])
+    _read_up_to_arguments(words)
+    return list(words)
+
+
+def _read_up_to_arguments(words: Iterator[str]) -> list[str]:
+    """Returns the interpreter's options, and leaves the program's arguments in `words`."""
+    options: list[str] = []
     for word in words:
-        if word in ("-", "--") or not word.startswith("-"):
+        if word == "--":
+            next(words, None)
+            break
+        if word == "-" or not word.startswith("-"):
             break
         if word == "--check-hash-based-pycs":
             options += [word, next(words)]
             continue
         for end, letter in enumerate(word[1:], start=2):
             if letter in "cm":
+                if not word[end:]:
+                    next(words)
                 return options
             if letter in "WX":
                 options += [f"-{letter}", word[end:] or next(words)]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from synod_launcher import interpreter_options
+from synod_launcher import interpreter_options, program_arguments
 
 
 @pytest.mark.parametrize(
@@ -21,3 +21,10 @@ from synod_launcher import interpreter_options
 )
 def test_a_new_process_gets_the_options_of_python_and_none_of_the_program(command_line: str, options: str) -> None:
     assert interpreter_options(command_line.split()) == options.split()
+
+
+@pytest.mark.parametrize(
+    "program", ["bin/celery", "-I -W error -m celery", "-usmcelery", "-X utf8 -c pass", "-- -script.py", "-"]
+)
+def test_the_programs_arguments_follow_its_name(program: str) -> None:
+    assert program_arguments(["python", *program.split(), "-q", "worker"]) == ["-q", "worker"]

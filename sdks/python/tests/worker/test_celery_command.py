@@ -59,10 +59,10 @@ class Project(Harness):
             (self.directory / name).parent.mkdir(exist_ok=True)
             (self.directory / name).write_text(text)
 
-    def start_shop(self, python: str, flags: str) -> subprocess.Popen[bytes]:
+    def start_shop(self, python: str, flags: str, app: str = "-A shop") -> subprocess.Popen[bytes]:
         """Starts a worker for shop.py in the project's directory. `python` has the arguments that run Celery."""
         worker_id = f"python-{os.urandom(4).hex()}"
-        options = f"-A shop -b synod:// --result-backend file://{self.directory} synod-worker -Q {self.queue} {flags}"
+        options = f"{app} -b synod:// --result-backend file://{self.directory} synod-worker -Q {self.queue} {flags}"
         self._workers[worker_id] = subprocess.Popen(
             [sys.executable, *python.split(), *options.split()],
             cwd=self.directory,
@@ -232,3 +232,45 @@ def test_a_sitecustomize_that_leaves_pythonpath_runs_in_each_process_even_after_
     worker.send_signal(signal.SIGHUP)
     until(lambda: project.call("interpreter")["key"] == "restarted")
     assert project.call("interpreter") == expected | {"key": "restarted"}
+
+
+# Like the commands of Nautobot and other packaged applications, this one is the only place that sets up the application.
+WRAPPER = """
+import sys
+from celery import Celery
+from celery.bin.celery import celery
+from click import Option
+
+app = Celery("wrapped")
+app.user_options["worker"].add(Option(["--region"]))
+app.user_options["preload"].add(Option(["--profile"]))
+command_line = sys.argv[1:]
+
+@app.task(name="command_line")
+def report():
+    return command_line
+
+sys.argv.remove("tasks")
+"""
+
+
+@pytest.mark.parametrize(
+    ("program", "call", "pool"),
+    [("wrapper.py", "celery.main()", "prefork"), ("-m wrapper", "app.start(sys.argv[1:])", "solo")],
+)
+def test_a_command_that_sets_up_its_application_and_calls_celery_needs_no_name(
+    project: Project, program: str, call: str, pool: str
+) -> None:
+    project.write({"wrapper.py": WRAPPER + call})
+    flags = f"-P {pool} -c 1 --region north --profile fast"
+    project.start_shop(f"{program} tasks", flags, app="")
+    command_line = " ".join(project.call("command_line"))
+    assert command_line.startswith("tasks -b synod:// ")
+    assert command_line.endswith(f" worker -Q {project.queue} {flags}")
+
+
+def test_a_script_that_starts_a_worker_by_itself_is_not_run_again(project: Project) -> None:
+    project.write({"script.py": "import celery; celery.Celery(broker='synod://').start(['synod-worker'])"})
+    outcome = subprocess.run([sys.executable, "script.py"], cwd=project.directory, capture_output=True, text=True)
+    assert outcome.returncode != 0
+    assert "give that name with -A" in outcome.stderr

@@ -242,7 +242,7 @@ def test_a_worker_answers_with_the_fields_that_flowers_page_reads(project: Proje
     monitor.wait_for(type="task-started", uuid=held.id)
     assert {"acknowledged", "worker_pid"} <= inspect.active(safe=True)[NODE][0].keys()
     project.release_task(held)
-    assert {"broker", "total"} <= inspect.stats()[NODE].keys()
+    assert {"broker", "total", "uptime"} <= inspect.stats()[NODE].keys()
     flags = {"exclusive", "durable", "no_ack", "auto_delete"}
     binding = {"exchange", "routing_key", "alias", "queue_arguments", "binding_arguments"}
     assert flags | binding <= inspect.active_queues()[NODE][0].keys()

@@ -18,21 +18,22 @@ from celery.utils.nodenames import node_format
 from click.core import ParameterSource
 
 from synod.celery._broker_settings import BrokerSettings, broker_settings
-from synod.celery._command_line import DEFAULT_APP, CommandLine
+from synod.celery._command_line import CommandLine
 from synod.celery._flags import WorkerFlags
+from synod.celery._program import PROGRAM_APP, remember_program
 from synod.worker.command import replace_with_supervisor
 
 
-def start_worker(context: click.Context) -> NoReturn:
+def start_worker(context: click.Context, first_directory: str) -> NoReturn:
     root = context.find_root()
     flags = WorkerFlags(root, context.args)
     app = _app_name(root)
-    if app is None:
+    if app is None and not remember_program(first_directory):
         context.fail(
             "The worker's processes import the application by its name: give that name with -A. "
             "If an older Celery drops the -A of app.start, set the variable APP to that name."
         )
-    line = CommandLine(app, context.args, is_quiet=root.obj.quiet, has_no_color=root.obj.no_color)
+    line = CommandLine(app or PROGRAM_APP, context.args, is_quiet=root.obj.quiet, has_no_color=root.obj.no_color)
     for warning in flags.warnings():
         click.echo(f"warning: {warning}", err=True)
     try:
@@ -80,9 +81,9 @@ def _broker_arguments(settings: BrokerSettings) -> list[str]:
 
 
 def _app_name(root: click.Context) -> str | None:
-    """Returns None if a program has started the command with an application's object, as `app.start` does."""
-    app = root.params["app"] or DEFAULT_APP
-    if isinstance(app, str):
+    """Returns None without `-A`, or if a program has given Celery the application's object, as `app.start` does."""
+    app = root.params["app"]
+    if app is None or isinstance(app, str):
         return app
     # The parser of Celery 5.3 replaces the name with the application.
     option = next(it for it in root.command.params if it.name == "app")

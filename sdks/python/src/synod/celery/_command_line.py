@@ -12,9 +12,6 @@ from celery.utils.text import match_case
 
 from synod.celery._flags import WorkerFlags
 
-DEFAULT_APP = "celery:current_app"
-"""Stands for the application that Celery creates from `--config` and `--loader` if there is no `-A`."""
-
 
 @dataclass(frozen=True)
 class CommandLine:
@@ -37,9 +34,10 @@ class CommandLine:
         return shlex.join(["celery", "-A", self.app, *switches, "synod-worker", *self.arguments])
 
     def worker_options(self, app: Any) -> dict[str, Any]:
-        """Returns the arguments for Celery's `Worker`. Call it once in a process, as it adds to Celery's parser."""
+        """Returns the arguments for Celery's `Worker`."""
         preload = app.user_options["preload"]
-        celery_worker.params.extend([*app.user_options["worker"], *preload])
+        # Celery has already added some of these if this process has run the `celery` command.
+        celery_worker.params.extend({*app.user_options["worker"], *preload} - {*celery_worker.params})
         state = CLIContext(app=app, no_color=self.has_no_color, workdir=None, quiet=self.is_quiet)
         flags = WorkerFlags(click.Context(click.Group("celery"), obj=state), self.arguments)
         if preload:

@@ -6,6 +6,7 @@ import signal
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
+from datetime import datetime, timezone
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
@@ -92,8 +93,14 @@ def _queue_info(name: str) -> dict[str, object]:
 
 
 def _stats(worker: Worker) -> dict[str, object]:
-    """Flower's page of a worker fails without `broker` and `total`. The cluster keeps no totals for a worker."""
-    return {"pool": {"max-concurrency": worker.capacity}, "broker": {"transport": "synod"}, "total": {}}
+    """Status pages fail without these fields. The cluster keeps no totals for a worker."""
+    uptime = datetime.now(timezone.utc) - worker.registered_at
+    return {
+        "broker": {"transport": "synod"},
+        "pool": {"max-concurrency": worker.capacity},
+        "total": {},
+        "uptime": max(0, round(uptime.total_seconds())),
+    }
 
 
 def _task_ids(argument: object) -> list[str]:

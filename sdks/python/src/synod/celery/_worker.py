@@ -11,7 +11,6 @@ from billiard.common import TERM_SIGNAL
 from billiard.pool import EX_RECYCLE
 from billiard.process import current_process
 from celery import signals
-from celery._state import get_current_app
 from celery.app.utils import find_app
 from celery.exceptions import ImproperlyConfigured
 from celery.utils.imports import symbol_by_name
@@ -22,13 +21,14 @@ import synod
 from synod.celery._broker_settings import broker_settings
 from synod.celery._cancellations import Cancellations
 from synod.celery._cluster import is_same_cluster, queue_prefix
-from synod.celery._command_line import DEFAULT_APP, CommandLine, copy_flags_to_settings
+from synod.celery._command_line import CommandLine, copy_flags_to_settings
 from synod.celery._lifecycle import Lifecycle
 from synod.celery._limit_keys import inheritance_option, load_key_function
 from synod.celery._logging import complete_logging
 from synod.celery._main_process import MainProcess
 from synod.celery._messages import handler_name, queue_label, queue_name, without_prefix
 from synod.celery._pool_process import PoolProcess, announce_exit
+from synod.celery._program import PROGRAM_APP, application_of_program
 from synod.celery._revocations import revocation_handler
 from synod.celery._settings import (
     check_application,
@@ -92,7 +92,7 @@ class CeleryApplication(Application):
         synod.set_default_client(
             lambda: Client(**load.connection, deadline=_CALL_DEADLINE, connect_deadline=_CALL_DEADLINE)
         )
-        self._app = app = get_current_app() if load.celery == DEFAULT_APP else find_app(load.celery)
+        self._app = app = application_of_program() if load.celery == PROGRAM_APP else find_app(load.celery)
         self._has_threads = load.concurrency > 1
         self._state = WorkerState(load.worker_file_fd)
         options: dict[str, Any] = line.worker_options(app) if line else {"loglevel": load.log_level}
