@@ -109,6 +109,7 @@ const RESULTS = {
       'date',
       'signal',
       'attemptsNotKept',
+      'expectedError',
       'markedSucceeded',
       'awaitedRun',
       'pollChecks',

@@ -80,6 +80,7 @@ export {
   FIRST_FEATURE_LEVEL,
   LARGE_BACKLOG_LEVEL,
   LASTING_KEYS_LEVEL,
+  EXPECTED_ERRORS_LEVEL,
   MASKED_RESULTS_LEVEL,
   MAX_FEATURE_LEVEL,
   MIN_SERVING_LEVEL,
@@ -356,6 +357,7 @@ export { ALERTS } from './model/records/cluster/notification.js';
 export type {
   EndedRun,
   FailedJob,
+  JobNames,
   IncidentRecord,
   NotificationRecord,
   NotificationSpec,
@@ -464,6 +466,8 @@ export { MAX_CONDITION_CHARACTERS, parseCondition } from './features/workflows/p
 export type { PartInput } from './features/workflows/child-input.js';
 export { arrayTaskSpec, childNameAt, childSpec, childSpecAt, stepSpec } from './model/records/workflows/child-specs.js';
 export { describeFailedJob } from './services/notifications/alerts.js';
+export { namesOfJob } from './services/notifications/job-names.js';
+export { hasFailedAsExpected, isDeadLetter } from './model/records/jobs/failures.js';
 export { hasEnded, ChildStates } from './model/records/workflows/child-states.js';
 export type { PartState } from './model/records/workflows/child-states.js';
 export { changeOfShape, haveSameDependencies, keepsItems } from './features/workflows/correct-workflow.js';

@@ -8,3 +8,4 @@ export { comparedPathProblem } from './mistakes/compared-paths.js';
 export { ignoresFailedLines } from './mistakes/shell-lines.js';
 export { StepOrder } from './mistakes/step-order.js';
 export { WORKFLOW_ITEMS_MAX } from './limits.js';
+export { taskName } from './task-name.js';

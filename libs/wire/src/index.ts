@@ -29,3 +29,4 @@ export * from './generated/words.js';
 export * from './generated/convert.js';
 export { comparedPathProblem } from './mistakes/compared-paths.js';
 export { emptyConditionsOf, hasCondition } from './filter-conditions.js';
+export { taskName } from './task-name.js';

@@ -1117,6 +1117,11 @@ export interface Job {
    */
   readonly filesNotKept: boolean | undefined;
   /**
+   * Set if the job has failed with an error that is a normal answer, such as one in a Celery task's `throws`. The
+   * job raises no alert, and is no dead letter.
+   */
+  readonly expectedError?: boolean | undefined;
+  /**
    * The value that the handler has last given to `publish`, parsed from JSON. Unset if there is none, if the
    * job's payload is secret, and in a summary.
    */

@@ -38,6 +38,8 @@ export interface Schedule {
         readonly finishedAtMs: number;
         /** How many steps and items of the job failed with `allowFailure`, if any did. */
         readonly allowedFailures?: number | undefined;
+        /** True if the job has failed with an error that is a normal answer, such as one in a Celery task's `throws`. */
+        readonly expectedError?: boolean | undefined;
       }
     | undefined;
   readonly lastSuccessMs?: number | undefined;

@@ -4,6 +4,7 @@ import {
   allStepsOf,
   childName,
   countAllowedFailures,
+  hasFailedAsExpected,
   inputsOf,
   runTimesOf,
   scheduleIdOf,
@@ -114,6 +115,7 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   if (scheduleId !== undefined) wire.scheduleId = scheduleId;
   if (record.outdated !== undefined) wire.outdated = record.outdated;
   if (record.notCounted !== undefined) wire.notCounted = record.notCounted;
+  if (hasFailedAsExpected(record)) wire.expectedError = true;
   if (record.attemptsNotKept) wire.attemptsNotKept = true;
   if (record.item !== undefined) wire.item = record.item;
   if (record.displayName !== undefined) wire.displayName = record.displayName;

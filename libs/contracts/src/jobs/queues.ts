@@ -177,7 +177,6 @@ export function queueToWire(record: QueueRecord): WireQueueInput {
     waiting: counts.waiting,
     ready: counts.ready,
     running: counts.assigned + counts.running,
-    deadLetters: counts.failed + counts.expired,
   });
 }
 

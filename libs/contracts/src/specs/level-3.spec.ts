@@ -191,6 +191,7 @@ describe('settings of a queue', () => {
       pauseReason: 'r',
       revision: 9,
       counts,
+      deadLetters: 14,
       waitingForKey: 1,
       tokens: 0,
       nextTokenMs: 77,

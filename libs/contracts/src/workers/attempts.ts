@@ -160,7 +160,8 @@ function readEnd(wire: WireAttemptEnd, problems: Violations): AttemptEnd {
   if (wire.suspendedOn && outcome === 'failed') {
     return { suspendedOn: wire.suspendedOn.slice(0, 2 * JOURNAL_NAME_MAX_CHARACTERS), ...end };
   }
-  if (wire.snoozeMs === undefined || outcome !== 'failed') return end;
+  if (outcome !== 'failed') return end;
+  if (wire.snoozeMs === undefined) return wire.expectedError ? { expectedError: true, ...end } : end;
   // A snooze that is too long is shortened, because refusing the report would lose the attempt's outcome.
   return { snoozeMs: Math.min(Number(wire.snoozeMs), DELAY_MAX_MS), ...end };
 }

@@ -1,5 +1,6 @@
 import { assert } from '@synod/base';
 import { checkBundles } from '../features/bundles/bundle-invariants.js';
+import { isDeadLetter } from '../model/records/jobs/failures.js';
 import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import { prefetchLimit } from '../services/placement/prefetch.js';
 import type { JobState } from '../model/records/jobs/job.js';
@@ -329,8 +330,7 @@ function checkFinished(state: JobsState): void {
     let previous = 0;
     for (const job of jobs.values()) {
       assert(FINAL_JOB_STATES.has(job.state), 'J7 finished jobs are final', () => job.jobId);
-      const isDead = job.state === 'failed' || job.state === 'expired';
-      assert(isDead === (jobs === deadLetters), 'J7 dead letters are apart', () => job.jobId);
+      assert(isDeadLetter(job) === (jobs === deadLetters), 'J7 dead letters are apart', () => job.jobId);
       assert(job.finishedOrder > previous, 'J7 finished jobs are in order', () => job.jobId);
       previous = job.finishedOrder;
       units += job.textUnits;
@@ -338,6 +338,9 @@ function checkFinished(state: JobsState): void {
     }
     assert(units === jobs.textUnits, 'J7 text of finished jobs is counted', () => `${units}`);
   }
+  let deadLettersOfQueues = 0;
+  for (const queue of state.queues.entries()) deadLettersOfQueues += queue.deadLetters;
+  assert(deadLettersOfQueues === deadLetters.size, 'J7 dead letters are counted by queue');
   const { succeeded, failed, cancelled, expired } = state.jobs.counts();
   assert(count === succeeded + failed + cancelled + expired, 'J7 all finished jobs are in the queue', () => `${count}`);
 }

@@ -817,6 +817,7 @@ export interface ReadJob {
   readonly displayName: string | undefined;
   readonly replacedBy: string | undefined;
   readonly filesNotKept: boolean | undefined;
+  readonly expectedError: boolean | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -866,6 +867,7 @@ export function readJob(wire: WireJob): ReadJob {
     displayName: wire.displayName,
     replacedBy: wire.replacedBy,
     filesNotKept: wire.filesNotKept,
+    expectedError: wire.expectedError,
   };
 }
 
@@ -2277,6 +2279,7 @@ export interface ReadScheduleResult {
   readonly state: Word<'JobState'> | 'unknown';
   readonly finishedAtMs: number;
   readonly allowedFailures: number | undefined;
+  readonly expectedError: boolean | undefined;
 }
 
 export function readScheduleResult(wire: WireScheduleResult): ReadScheduleResult {
@@ -2285,6 +2288,7 @@ export function readScheduleResult(wire: WireScheduleResult): ReadScheduleResult
     state: JOB_STATE[wire.state] ?? 'unknown',
     finishedAtMs: Number(wire.finishedAtMs),
     allowedFailures: wire.allowedFailures,
+    expectedError: wire.expectedError,
   };
 }
 
@@ -4441,6 +4445,7 @@ export interface GivenJob {
   readonly displayName?: string | undefined;
   readonly replacedBy?: string | undefined;
   readonly filesNotKept?: boolean | undefined;
+  readonly expectedError?: boolean | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -4490,6 +4495,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     displayName: given.displayName,
     replacedBy: given.replacedBy,
     filesNotKept: given.filesNotKept,
+    expectedError: given.expectedError,
   };
 }
 
@@ -5015,6 +5021,7 @@ export interface GivenAttemptEnd {
   readonly waitsForValueStore?: boolean | undefined;
   readonly progressValue?: string | undefined;
   readonly resultMasked?: boolean | undefined;
+  readonly expectedError?: boolean | undefined;
 }
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
@@ -5036,6 +5043,7 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
     waitsForValueStore: given.waitsForValueStore,
     progressValue: given.progressValue,
     resultMasked: given.resultMasked,
+    expectedError: given.expectedError,
   };
 }
 
@@ -5302,6 +5310,7 @@ export interface GivenScheduleResult {
   readonly state?: Word<'JobState'> | undefined;
   readonly finishedAtMs?: number | string | undefined;
   readonly allowedFailures?: number | undefined;
+  readonly expectedError?: boolean | undefined;
 }
 
 export function writeScheduleResult(given: GivenScheduleResult): WireScheduleResultInput {
@@ -5310,6 +5319,7 @@ export function writeScheduleResult(given: GivenScheduleResult): WireScheduleRes
     state: given.state && ENUM_NAMES.JobState[given.state],
     finishedAtMs: given.finishedAtMs,
     allowedFailures: given.allowedFailures,
+    expectedError: given.expectedError,
   };
 }
 

@@ -3137,6 +3137,11 @@ const schema: unknown = {
                   "oneof": [
                     "filesNotKept"
                   ]
+                },
+                "_expectedError": {
+                  "oneof": [
+                    "expectedError"
+                  ]
                 }
               },
               "fields": {
@@ -3383,6 +3388,13 @@ const schema: unknown = {
                 "filesNotKept": {
                   "type": "bool",
                   "id": 433,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "expectedError": {
+                  "type": "bool",
+                  "id": 434,
                   "options": {
                     "proto3_optional": true
                   }
@@ -4997,6 +5009,11 @@ const schema: unknown = {
                   "oneof": [
                     "allowedFailures"
                   ]
+                },
+                "_expectedError": {
+                  "oneof": [
+                    "expectedError"
+                  ]
                 }
               },
               "fields": {
@@ -5015,6 +5032,13 @@ const schema: unknown = {
                 "allowedFailures": {
                   "type": "uint32",
                   "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "expectedError": {
+                  "type": "bool",
+                  "id": 5,
                   "options": {
                     "proto3_optional": true
                   }
@@ -6456,6 +6480,11 @@ const schema: unknown = {
                   "oneof": [
                     "resultMasked"
                   ]
+                },
+                "_expectedError": {
+                  "oneof": [
+                    "expectedError"
+                  ]
                 }
               },
               "fields": {
@@ -6536,6 +6565,13 @@ const schema: unknown = {
                 "resultMasked": {
                   "type": "bool",
                   "id": 301,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "expectedError": {
+                  "type": "bool",
+                  "id": 302,
                   "options": {
                     "proto3_optional": true
                   }

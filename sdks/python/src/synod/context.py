@@ -176,6 +176,8 @@ class Context:
         self._secret_mask: SecretMask | None = None
         self._last_progress_value: str | None = None
         """JSON text that an integration wants as the attempt's `progress_value`, without a line in the log."""
+        self._expected_error: BaseException | None = None
+        """An error that an integration is about to raise, and that is one of its task's normal answers."""
         self._lock = threading.RLock()
 
     @cached_property

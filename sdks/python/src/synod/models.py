@@ -1902,6 +1902,9 @@ class Job:
     files_not_kept: bool | None = None
     """Set for a job that has ended without success, if its files have expired or were displaced by newer
     uploads. It can't be retried until the same files are uploaded again. Only GetJob sets it."""
+    expected_error: bool | None = None
+    """Set if the job has failed with an error that is a normal answer, such as one in a Celery task's
+    `throws`. The job raises no alert, and is no dead letter."""
 
     @property
     def published(self) -> Any:
@@ -3036,6 +3039,8 @@ class ScheduleResult:
     finished_at: dt.datetime = EPOCH
     allowed_failures: int | None = None
     """The same as Parts.allowed_failures."""
+    expected_error: bool | None = None
+    """True if the job has failed with an expected error, as in Job.expected_error."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -62,6 +62,17 @@ def fail_once(self: Any) -> None:
         raise ValueError("out of stock")
 
 
+@app.task(name="buy", bind=True, throws=(LookupError,), autoretry_for=(KeyError,), max_retries=1, default_retry_delay=0)
+def buy(self: Any, error: str) -> None:
+    note(self.request.id, "ran")
+    raise {"KeyError": KeyError, "IndexError": IndexError, "OSError": OSError}[error]("out of stock")
+
+
+@app.task(name="note_failure")
+def note_failure(request: Any, error: BaseException, _traceback: object) -> None:
+    note(request.id, type(error).__name__)
+
+
 @app.task(name="retry", bind=True, max_retries=None)
 def retry(self: Any, times: int, **options: object) -> int:
     if self.request.retries < times:

@@ -143,6 +143,24 @@ def test_a_failed_task_is_a_failed_job_that_can_be_retried_by_hand(project: Proj
     assert project.notes(result) == ["ran", "ran"]
 
 
+@pytest.mark.parametrize(
+    ("error", "notes", "is_expected"),
+    [("IndexError", ["ran"], True), ("KeyError", ["ran", "ran"], True), ("OSError", ["ran"], False)],
+    ids=["in throws", "in throws, after autoretry", "not in throws"],
+)
+def test_an_error_in_throws_is_a_failure_for_celery_that_no_bulk_retry_repeats(
+    project: Project, error: str, notes: list[str], is_expected: bool
+) -> None:
+    last = (tasks.buy.s(error).on_error(tasks.note_failure.s()) | tasks.echo.s()).delay()
+    job = project.finished_job(last.parent)
+    assert (job.state, job.attempts[-1].error_type, bool(job.expected_error)) == ("failed", error, is_expected)
+    assert (last.parent.state, project.notes(last.parent)) == ("FAILURE", [*notes, error])
+    assert project.jobs_of(last) == []
+
+    retried = project.client.retry_many([job.job_id], dry_run=True)
+    assert list(retried.job_ids) == ([] if is_expected else [job.job_id])
+
+
 def test_a_retry_is_an_attempt_also_inside_a_chain_and_a_chord(project: Project) -> None:
     first, second = tasks.retry.si(2), tasks.retry.si(2)
     results = [first.freeze(), second.freeze()]

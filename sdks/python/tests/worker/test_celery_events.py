@@ -111,12 +111,13 @@ def test_a_success_has_its_name_arguments_and_worker_but_no_result(project: Proj
     ("call", "types", "exception"),
     [
         (["fail_once"], "failed", "ValueError('out of stock')"),
+        (["buy", "IndexError"], "failed", "IndexError('out of stock')"),
         (["fail_at_length"], "failed", "ValueError('\N{COLLISION SYMBOL}"),
         (["retry", 2], "retried received started retried received started succeeded", "OSError('busy')"),
         (["reject_once"], "rejected received started succeeded", None),
         (["ignore"], "", None),
     ],
-    ids=["failure", "long error", "retries", "rejection", "Ignore"],
+    ids=["failure", "expected error", "long error", "retries", "rejection", "Ignore"],
 )
 def test_a_task_ends_with_the_events_that_celery_would_send(
     project: Project, monitor: Monitor, call: list[Any], types: str, exception: str | None

@@ -11,6 +11,7 @@ import type { Selection } from '@synod/contracts';
 import {
   estimateBytes,
   FINAL_JOB_STATES,
+  hasFailedAsExpected,
   lacksSecrets,
   matchesFilter,
   parseJobId,
@@ -162,7 +163,10 @@ export function bulkRpcs(modules: BulkModules) {
           defaultStates: ['failed', 'expired'],
           // The first run of a schedule that is retried takes the turn, and that should be the earliest day.
           startsWithOldest: true,
-          denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
+          denial(job) {
+            if (hasFailedAsExpected(job)) return 'its error was expected, so only a retry of this one job repeats it';
+            return lacksSecrets(job.spec) ? 'it no longer has its secret values' : undefined;
+          },
           refusal(job) {
             // A filter for waiting jobs would otherwise start all runs of a backfill at once.
             if (job.waitReason === 'overlap') return 'it waits for its turn in its schedule: see synod job explain';

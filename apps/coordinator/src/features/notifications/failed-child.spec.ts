@@ -45,6 +45,21 @@ describe('the message about a failed workflow or array', () => {
     );
   });
 
+  it('names the workflow and the customer in lines of their own, and not in the title', async () => {
+    const state = watched({ ...aWorkflow(aStep('load')), labels: { name: 'sync\u2028Host: x' }, limitKey: '@acme' });
+    await state.run('load', FAILURE);
+    const { job, title, details } = await sent(state);
+    expect(job).toMatchObject({ name: 'sync\u2028Host: x', limitKey: '@acme' });
+    expect(details.slice(0, 2)).toEqual(['Task: sync Host: x (noop)', 'Limit key: @acme']);
+    expect(title).toBe('A job of the queue default failed');
+  });
+
+  it("is sent if a step's expected error fails the workflow", async () => {
+    const state = watched(aWorkflow(aStep('reserve'), aStep('ship', ['reserve'])));
+    await state.run('reserve', { ...FAILURE, expectedError: true });
+    expect((await sent(state)).job).toMatchObject({ jobId: state.jobId, state: 'failed', part: 'reserve' });
+  });
+
   it('names the first failed task of an array', async () => {
     const state = watched(anArray(3));
     await state.run('2', { ...FAILURE, exitCode: 4 });

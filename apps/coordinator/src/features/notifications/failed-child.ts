@@ -1,4 +1,4 @@
-import { childName, describeFailedJob } from '@synod/jobs';
+import { childName, describeFailedJob, namesOfJob } from '@synod/jobs';
 import type { ChildStates, FailedJob, IncidentRecord, JobRecord, JobsView } from '@synod/jobs';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { shownItem } from '../workflows/index.js';
@@ -39,8 +39,10 @@ export async function failedChildOf(
   for await (const { part, items, job } of unsuccessfulChildren(modules, parent)) {
     const attempt = job.attempts.at(-1);
     const hasRun = attempt !== undefined && attempt.assignedAtMs >= (parent.retriedAtMs ?? 0);
-    if (hasRun || job.state !== 'cancelled')
-      return { part, items, job: describeFailedJob(job, modules.view.worker(attempt?.workerId ?? '')?.host ?? '') };
+    if (hasRun || job.state !== 'cancelled') {
+      const host = modules.view.worker(attempt?.workerId ?? '')?.host ?? '';
+      return { part, items, job: { ...describeFailedJob(job, host), ...namesOfJob(job.spec) } };
+    }
     lookups += 1;
     if (lookups === MAX_LOOKUPS) break;
   }

@@ -1,11 +1,12 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Alert } from '@synod/jobs';
+import type { FailedJob, IncidentRecord, JobNames, OutboxMessage, Subject, Alert } from '@synod/jobs';
+import { taskName } from '@synod/wire';
 import { keyWarning, warningText } from '../backlog/index.js';
 import type { DescribeWaits } from './awaited-runs.js';
 import { splitComponentId } from './component-ids.js';
 import { nameWithItems } from '../workflows/index.js';
 import type { FailedChild } from './failed-child.js';
-import { messageFailedRuns, messageRun, RunText } from './run-text.js';
+import { messageFailedRuns, messageRun, oneLine, RunText } from './run-text.js';
 import type { FindScheduleDay, MessageFailedRun, MessageRun } from './run-text.js';
 
 /** The message that a receiver gets. A webhook gets exactly this object as JSON. */
@@ -34,8 +35,11 @@ export interface Message {
   readonly failedRuns?: readonly MessageFailedRun[] | undefined;
 }
 
+/** What a job is called, and whom it is for. */
+type MessageNames = { readonly [Field in keyof JobNames]?: string | undefined };
+
 /** A step or handler that waits for a signal, or has stopped waiting. */
-interface MessageWait {
+interface MessageWait extends MessageNames {
   /** The step, or the job and the name of its handler's signal, such as `ID.approve`. */
   readonly step: string;
   /** The items on the way to the step, outermost first. Absent if there are none. */
@@ -49,7 +53,10 @@ interface MessageWait {
   readonly outcome: string | undefined;
 }
 
-/** A failed job. For a workflow or an array, the exit status, signal, worker, host and lines are those of `part`. */
+/**
+ * A failed job. For a workflow or an array, the handler, exit status, signal, worker, host and lines are those of
+ * `part`. So are the name and the limit key, if `part` has them.
+ */
 interface MessageJob extends Omit<FailedJob, 'stdoutTail' | 'stderrTail'> {
   /** The name of the child job that explains the failure. */
   readonly part?: string;
@@ -96,6 +103,7 @@ export function messageOf(
         ? titleOfEnd(incident, runs)
         : `${problemOf(incident, runs)}${phase === 'continues' ? ` (${count} times so far)` : ''}`,
     details: [
+      ...nameDetails(job ?? wait ?? {}),
       ...runs.runDetails(),
       ...(job ? jobDetails(job) : []),
       ...(wait ? waitDetails(wait) : []),
@@ -200,6 +208,12 @@ function componentText(id: string): string {
   return `The component ${component} of the coordinator ${memberId}`;
 }
 
+/** These texts come from users, so they stay out of the title, which some chat services read as markup. */
+function nameDetails({ handler, name, limitKey }: MessageNames): readonly string[] {
+  const facts = { Task: taskName(handler, name), 'Limit key': limitKey };
+  return Object.entries(facts).flatMap(([title, value]) => (value ? `${title}: ${oneLine(value)}` : []));
+}
+
 function jobDetails({
   jobId,
   part = '',
@@ -231,6 +245,9 @@ function messageWait(
   if (kind !== 'step' || wait === undefined) return undefined;
   return {
     step: id,
+    handler: wait.handler,
+    name: wait.name,
+    limitKey: wait.limitKey,
     items: items.length === 0 ? undefined : items,
     prompt: plain(wait.prompt),
     command: `synod job signal ${id}`,
@@ -293,7 +310,11 @@ function messageJob(job: FailedJob, child: FailedChild | undefined): MessageJob 
   // A parent's own message, such as "2 of 10 failed", may lack the cause. A stopped child has none to add.
   const addsCause = child.job.state !== 'cancelled' && !job.message.includes(cause);
   const message = addsCause ? `${job.message}; ${nameWithItems(part, items)}: ${cause}` : job.message;
-  return { ...withLines({ ...child.job, jobId, state, queue, message }), part, ...(items.length > 0 && { items }) };
+  return {
+    ...withLines({ ...job, ...child.job, jobId, state, queue, message }),
+    part,
+    ...(items.length > 0 && { items }),
+  };
 }
 
 function withLines({ stdoutTail, stderrTail, ...job }: FailedJob): MessageJob {

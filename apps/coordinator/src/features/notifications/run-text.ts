@@ -159,6 +159,7 @@ function quoted(value: string): string {
   return /^[\w.:/@+-]+$/.test(value) ? value : JSON.stringify(oneLine(value));
 }
 
-function oneLine(text: string): string {
+/** Replaces line breaks and other control characters, so that a text can't pass for another detail. */
+export function oneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ');
 }

@@ -20,6 +20,11 @@ describe('the search for dead letters in the history', () => {
     expect([await search([]), await search([RETRIED]), await search([RETRIED, OLDER])]).toEqual([false, false, true]);
   });
 
+  it('ignores a job whose error was expected', async () => {
+    const attempts = [{ end: { outcome: 'failed', expectedError: true } }] as unknown as JobRecord['attempts'];
+    expect(await search([{ ...OLDER, attempts }])).toBe(false);
+  });
+
   it('never says that there are none unless it has reached the end', async () => {
     expect(await search([RETRIED], true)).toBe(true);
     const history = { list: () => Promise.reject(new Error('damaged')), missing: undefined };

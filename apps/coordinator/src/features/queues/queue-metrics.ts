@@ -72,7 +72,7 @@ export function addQueueMetrics(
   addQueueGauge(
     'synod_queue_dead_letter_jobs',
     'Failed or expired jobs that can be redriven',
-    ({ counts }) => counts.failed + counts.expired,
+    ({ deadLetters }) => deadLetters,
   );
   addQueueGauge(
     'synod_queue_unfinished_jobs',

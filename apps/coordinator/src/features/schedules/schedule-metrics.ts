@@ -29,8 +29,11 @@ export function addScheduleMetrics(
     'When a job of the schedule last succeeded; absent before the first success',
     ({ results }) => results?.lastSuccessMs && results.lastSuccessMs / 1_000,
   );
-  addScheduleGauge('synod_schedule_failed', '1 when the last job of the schedule failed or expired', ({ results }) =>
-    ['failed', 'expired'].includes(results?.lastResult?.state ?? ''),
+  addScheduleGauge(
+    'synod_schedule_failed',
+    '1 when the last job of the schedule failed or expired',
+    ({ results }) =>
+      ['failed', 'expired'].includes(results?.lastResult?.state ?? '') && !results?.lastResult?.expectedError,
   );
   addScheduleGauge(
     'synod_schedule_late',

@@ -1,4 +1,5 @@
 import { durationMs } from '@synod/jobs';
+import { isDeadLetter } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { WireDurationsInput, WireStatsPointInput } from '@synod/wire';
 import { waitMs } from './job-times.js';
@@ -66,8 +67,7 @@ export class Tally {
     this.outcomes[state as (typeof OUTCOMES)[number]] += 1;
     this.waits.add(waitMs(job));
     this.durations.add(durationMs(job));
-    if ((state === 'failed' || state === 'expired') && atMs >= this.lastFailure.atMs)
-      this.lastFailure = { jobId, atMs };
+    if (isDeadLetter(job) && atMs >= this.lastFailure.atMs) this.lastFailure = { jobId, atMs };
   }
 
   include(other: Tally): void {

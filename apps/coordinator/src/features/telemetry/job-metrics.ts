@@ -1,4 +1,4 @@
-import { durationMs } from '@synod/jobs';
+import { durationMs, hasFailedAsExpected } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
 import { kindOf, OUTCOMES, waitMs } from '../stats/index.js';
@@ -8,6 +8,9 @@ const JOB_BUCKETS = [0.01, 0.1, 0.5, 1, 5, 15, 60, 300, 900, 3_600, 14_400, 86_4
 
 /** The most queues that are remembered as having their counters. */
 const MAX_KNOWN_QUEUES = 1_000;
+
+/** The outcome that keeps expected errors out of the failure rate. Most queues never have it, and so get no counter. */
+const EXPECTED_ERROR = 'expectedError';
 
 type Recorder = (jobs: readonly JobRecord[]) => void;
 
@@ -81,23 +84,26 @@ function recorder({ finished, durations, waits }: Instruments): Recorder {
     const counts = new Map<string, Partial<Record<string, number>>>();
     for (const job of jobs) {
       const { queue } = job.spec;
-      const countsByState = counts.get(queue) ?? {};
-      counts.set(queue, countsByState);
-      countsByState[job.state] = (countsByState[job.state] ?? 0) + 1;
+      const countsByOutcome = counts.get(queue) ?? {};
+      counts.set(queue, countsByOutcome);
+      const outcome = hasFailedAsExpected(job) ? EXPECTED_ERROR : job.state;
+      countsByOutcome[outcome] = (countsByOutcome[outcome] ?? 0) + 1;
       const tookMs = durationMs(job);
       const waitedMs = waitMs(job);
       if (tookMs !== undefined) durations.observe(tookMs / 1_000, { queue });
       if (waitedMs !== undefined) waits.observe(waitedMs / 1_000, { queue });
     }
-    for (const [queue, countsByState] of counts) {
+    for (const [queue, countsByOutcome] of counts) {
       // For a new queue, add 0 for outcomes that didn't occur, so that their counters exist from the start. If a counter
       // first appeared with the value 1, Prometheus would miss that first increase.
       const isNew = !knownQueues.has(queue);
       if (knownQueues.size < MAX_KNOWN_QUEUES) knownQueues.add(queue);
       for (const outcome of OUTCOMES) {
-        const count = countsByState[outcome] ?? 0;
+        const count = countsByOutcome[outcome] ?? 0;
         if (count > 0 || isNew) finished.add(count, { queue, outcome });
       }
+      const expectedErrors = countsByOutcome[EXPECTED_ERROR];
+      if (expectedErrors !== undefined) finished.add(expectedErrors, { queue, outcome: EXPECTED_ERROR });
     }
   };
 }

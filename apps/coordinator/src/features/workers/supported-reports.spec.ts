@@ -1,4 +1,4 @@
-import { MIN_SERVING_LEVEL } from '@synod/jobs';
+import { EXPECTED_ERRORS_LEVEL, MIN_SERVING_LEVEL } from '@synod/jobs';
 import { DELAY_MAX_MS } from '@synod/wire';
 import { endOf, reports, TestCoordinator } from './agent-session.spec-support.js';
 
@@ -49,4 +49,20 @@ it.each([
   const job = coordinator.state.machine.job(jobId);
   expect(job?.state).toBe(state);
   expect(job?.attempts[0]?.end?.message).toMatch(note);
+});
+
+it.each([
+  [EXPECTED_ERRORS_LEVEL - 1, 1],
+  [EXPECTED_ERRORS_LEVEL, 0],
+])('an expected error is acknowledged at level %d, and leaves %d dead letters', async (level, deadLetters) => {
+  const coordinator = new TestCoordinator();
+  coordinator.apply({ type: 'setFeatureLevel', level });
+  const { stream, session } = await coordinator.open();
+  const [jobId = ''] = coordinator.state.submit(2);
+  coordinator.assign(jobId);
+  const end = { outcome: 'ATTEMPT_STATE_FAILED', expectedError: true };
+  await session.receive(reports(1, [endOf(coordinator.state, jobId, end)]));
+  await coordinator.applyNext();
+  expect(stream.acknowledged).toEqual(['1']);
+  expect(coordinator.state.machine.queue('default')).toMatchObject({ deadLetters, counts: { assigned: 0 } });
 });

@@ -1,4 +1,4 @@
-import { MASKED_RESULTS_LEVEL } from '@synod/jobs';
+import { EXPECTED_ERRORS_LEVEL, MASKED_RESULTS_LEVEL } from '@synod/jobs';
 import type { AttemptReport } from '@synod/jobs';
 
 /**
@@ -6,11 +6,15 @@ import type { AttemptReport } from '@synod/jobs';
  * worker resend it forever.
  */
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
-  return featureLevel < MASKED_RESULTS_LEVEL ? reports.map(withoutResultMasked) : reports;
+  let supported = reports;
+  if (featureLevel < MASKED_RESULTS_LEVEL) supported = supported.map((it) => without('resultMasked', it));
+  if (featureLevel < EXPECTED_ERRORS_LEVEL) supported = supported.map((it) => without('expectedError', it));
+  return supported;
 }
 
-function withoutResultMasked(report: AttemptReport): AttemptReport {
-  if (report.end?.resultMasked === undefined) return report;
-  const { resultMasked: _, ...end } = report.end;
+function without(field: 'resultMasked' | 'expectedError', report: AttemptReport): AttemptReport {
+  if (report.end?.[field] === undefined) return report;
+  const end = { ...report.end };
+  delete end[field];
   return { ...report, end };
 }

@@ -351,6 +351,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
     values: RESULTS.map((result) => Buffer.from(result).toString('base64')),
   },
   'AttemptEnd.progressValue': { chance: 0.2, values: ['40', '{"done":3}'] },
+  'AttemptEnd.expectedError': { chance: 0.2 },
   'AttemptEnd.resultMasked': { chance: 0.15 },
   'AttemptEnd.resultRef': STORED_VALUE,
   'AttemptEnd.outputs': { chance: chanceOfValues },

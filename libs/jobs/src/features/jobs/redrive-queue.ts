@@ -26,7 +26,7 @@ import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js
 import { exclusiveKey } from '../../model/tables/jobs/unique-keys.js';
 
 /**
- * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
+ * Retries a queue's dead letters, in the order in which they finished. Cancelled jobs are not retried,
  * nor are jobs whose bundles have expired, whose unique key is taken, or that need a retry of their own because of
  * their journals, lost progress or expired values. A redrive stops at the first job that a queue's cap or the backlog has no room for, and is refused if
  * it has retried nothing by then.

@@ -243,6 +243,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a handler can have as many calls open as it may start',
       'a submission is not merged into a job of another handler',
       'named limits, which span queues',
+      'a job that fails with an expected error raises no alert, and is no dead letter',
+      'alerts name the handler, the name and the limit key of their job',
       'a near miss of an unquoted value fails a condition, and an empty result equals ""',
     ],
   },
@@ -565,6 +567,12 @@ export const OTHER_HANDLERS_LEVEL = 19;
 
 /** The feature level from which several queues can share a named limit. */
 export const NAMED_LIMITS_LEVEL = 19;
+
+/** The feature level from which a worker can report an error as expected. */
+export const EXPECTED_ERRORS_LEVEL = 19;
+
+/** The feature level from which an alert has the handler, the name and the limit key of its job. */
+export const ALERT_NAMES_LEVEL = 19;
 
 /** The feature level from which a step fails if a near miss, such as `True` for `true`, would decide its condition. */
 export const NEAR_MISSES_LEVEL = 19;

@@ -1,4 +1,10 @@
-import { FAIR_POOLS_LEVEL, NOTIFICATIONS_LEVEL, RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
+import { isDeadLetter, hasFailedAsExpected } from '../../model/records/jobs/failures.js';
+import {
+  ALERT_NAMES_LEVEL,
+  FAIR_POOLS_LEVEL,
+  NOTIFICATIONS_LEVEL,
+  RUN_ALERTS_LEVEL,
+} from '../../model/records/feature-levels.js';
 import type { JobRecord, JobSpec, JobState } from '../../model/records/jobs/job.js';
 import type { KeyKind } from '../../model/records/jobs/idempotency-key.js';
 import { scheduleIdOf } from '../../model/records/jobs/job-filter.js';
@@ -24,6 +30,7 @@ import {
   recovered,
   settleDueIncidents,
 } from './incidents.js';
+import { namesOfJob } from './job-names.js';
 import { factsOfRun } from './run-facts.js';
 import { failedRunsAfter, settleFailures, settleLateness, successOf } from './schedule-runs.js';
 import type { FinishedRun } from './schedule-runs.js';
@@ -31,6 +38,7 @@ import type {
   Facts,
   FailedJob,
   IncidentRecord,
+  JobNames,
   NotificationSpec,
   Subject,
   Alert,
@@ -77,7 +85,7 @@ const ofHandler = ({ jobId }: JobEntry, name: string): Subject => ({
 export function noteJobEnd(state: JobsState, job: JobEntry): void {
   const finished = finishedRunOf(state, job);
   if (finished !== undefined) recordScheduleResult(state, finished);
-  if ((job.state === 'failed' || job.state === 'expired') && !endedAfterCancel(job)) {
+  if (isDeadLetter(job) && !endedAfterCancel(job)) {
     noteFailure(state, 'failed', job, finished);
   }
   if (job.state !== 'succeeded') return;
@@ -171,7 +179,7 @@ export function noteSignalWanted(state: JobsState, workflow: JobEntry, step: Job
   const root = outermostOf(state, workflow);
   const names = [root, step].flatMap(({ spec }) => subscribers(state, 'signal', spec, root.firing?.scheduleId));
   const place = state.featureLevel >= FAIR_POOLS_LEVEL ? { queue: root.terms.queue } : {};
-  const wait = { prompt, untilMs: step.waitsUntilMs, outcome: '', ...place };
+  const wait = { prompt, untilMs: step.waitsUntilMs, outcome: '', ...place, ...namesInAlert(state, step, root) };
   for (const name of new Set(names))
     recordOccurrence(state, name, ofStep(state, step), { wait, ...factsOfRun(state, root) });
 }
@@ -185,7 +193,7 @@ export function noteHandlerSignalWanted(state: JobsState, job: JobEntry, awaited
   const root = outermostOf(state, job);
   const names = [root, job].flatMap(({ spec }) => subscribers(state, 'signal', spec, scheduleIdOf(root)));
   const { name: signalName, prompt = '', untilMs = 0 } = awaited;
-  const wait = { prompt, untilMs, outcome: '', queue: root.terms.queue, signalName };
+  const wait = { prompt, untilMs, outcome: '', queue: root.terms.queue, signalName, ...namesInAlert(state, job, root) };
   for (const name of new Set(names))
     recordOccurrence(state, name, ofHandler(job, signalName), { wait, ...factsOfRun(state, root) });
 }
@@ -268,6 +276,7 @@ function recordScheduleResult(state: JobsState, finished: FinishedRun): void {
     state: job.state,
     finishedAtMs: state.timeMs,
     ...(allowedFailures > 0 && { allowedFailures }),
+    ...(hasFailedAsExpected(job) && { expectedError: true as const }),
   };
   const success = job.state === 'succeeded' ? resultsOfSuccess(state, finished) : {};
   schedule.results = { ...schedule.results, lastResult, ...success };
@@ -300,9 +309,14 @@ function covers({ queue, schedule, labels }: NotificationSpec, job: JobSpec, sch
 
 function describe(state: JobsState, job: JobEntry): FailedJob {
   const host = state.workers.get(job.attempts.at(-1)?.workerId ?? '')?.description.host ?? '';
-  const described = describeFailedJob(job, host);
+  const described = Object.assign(describeFailedJob(job, host), namesInAlert(state, job));
   if (job.state !== 'succeeded' || job.parts === undefined) return described;
   return { ...described, message: allowedFailuresText(job.parts) };
+}
+
+/** A child job that has no name or limit key of its own gets that of `root`, its outermost job. */
+function namesInAlert({ featureLevel }: JobsState, job: JobEntry, root = job): JobNames {
+  return featureLevel < ALERT_NAMES_LEVEL ? {} : { ...namesOfJob(root.spec), ...namesOfJob(job.spec) };
 }
 
 function allowedFailuresText(parts: ChildrenEntry): string {

@@ -1,4 +1,5 @@
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
+import { ALERT_NAMES_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
@@ -58,6 +59,76 @@ afterEach(() => {
   );
   expect(restored.notifications.outbox()).toEqual(outbox());
   expect(restored.notifications.incidents()).toEqual(machine.notifications.incidents());
+});
+
+describe('an expected error', () => {
+  const EXPECTED = anEnd('failed', { expectedError: true });
+  const redrive = () => driver.command({ type: 'redriveQueue', queue: 'default', limit: 10 });
+
+  it('opens no incident, so the next real failure of the queue does', () => {
+    driver.finish('w1', driver.assign(driver.submitOne(), 'w1'), EXPECTED);
+    expect(sentMessages()).toEqual([]);
+    const jobId = fail();
+    expect(sentMessages()).toEqual(['failed began 1']);
+    expect(outbox()[0]?.incident.facts.job?.jobId).toBe(jobId);
+  });
+
+  it('neither counts in an open incident nor ends it, and is no success of its schedule', () => {
+    fire('failed');
+    const { jobId } = driver.command({ type: 'triggerSchedule', scheduleId: 's' }) as { jobId: string };
+    driver.finish('w1', driver.assign(jobId, 'w1'), EXPECTED);
+    review(61);
+    expect(sentMessages()).toEqual(['failed began 1']);
+    const results = driver.machine.schedule('s')?.results;
+    expect(results?.lastResult).toMatchObject({ jobId, state: 'failed', expectedError: true });
+    expect(results?.lastSuccessMs).toBeUndefined();
+  });
+
+  it('makes no dead letter, even of a job that stays in the state because it was retried', () => {
+    const jobId = fail();
+    expect(driver.machine.queue('default')?.deadLetters).toBe(1);
+    expect(redrive()).toMatchObject({ redriven: 1 });
+    driver.finish('w1', driver.assign(jobId, 'w1'), EXPECTED);
+    expect(driver.machine.job(jobId)?.state).toBe('failed');
+    expect(driver.machine.queue('default')?.deadLetters).toBe(0);
+    expect(redrive()).toMatchObject({ redriven: 0 });
+  });
+});
+
+describe("an alert's names", () => {
+  const NAMED = {
+    task: { kind: 'handler', handler: 'bullmq:mail', payload: '' },
+    labels: { name: 'welcome' },
+    limitKey: 'acme',
+  } as const;
+  const failedJob = () => outbox()[0]?.incident.facts.job;
+
+  function failNamed(): string {
+    driver.open(aWorker('w2', { handlers: ['bullmq:mail'] }));
+    const jobId = driver.submitOne(NAMED);
+    driver.finish('w2', driver.assign(jobId, 'w2'), anEnd('failed'));
+    return jobId;
+  }
+
+  it('are the handler, the name and the limit key, of which a deletion leaves only the handler', () => {
+    const jobId = failNamed();
+    expect(failedJob()).toMatchObject({ handler: 'bullmq:mail', name: 'welcome', limitKey: 'acme' });
+    const facts = { revision: driver.job(jobId).revision, queues: [], childCount: 0, ancestorIds: [], related: [] };
+    expect(driver.command({ type: 'deleteJob', jobId, scheduleId: '', ...facts })).toMatchObject({
+      type: 'jobDeleted',
+    });
+    expect(failedJob()?.handler).toBe('bullmq:mail');
+    expect(JSON.stringify([outbox(), driver.machine.notifications.incidents()])).not.toMatch(/welcome|acme/);
+  });
+
+  it('are not recorded below their feature level', () => {
+    driver = new Driver();
+    driver.command({ type: 'setFeatureLevel', level: ALERT_NAMES_LEVEL - 1 });
+    set();
+    const jobId = failNamed();
+    expect(failedJob()?.jobId).toBe(jobId);
+    expect(JSON.stringify(failedJob())).not.toMatch(/bullmq|welcome|acme/);
+  });
 });
 
 describe('an incident', () => {

@@ -1,5 +1,5 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { Facts, IncidentRecord } from '../../model/records/cluster/notification.js';
+import type { Facts, IncidentRecord, JobNames } from '../../model/records/cluster/notification.js';
 import type { JobId } from '../../model/records/jobs/job.js';
 
 /** Removes the texts of deleted jobs from incidents and unsent messages. The alerts themselves stay, and are still sent. */
@@ -29,9 +29,14 @@ function redact({ incidents, outbox }: JobsState, newFactsOf: (incident: Inciden
 function redactedFacts({ deletions }: JobsState, { facts, subject }: IncidentRecord): Facts | undefined {
   const { job, wait } = facts;
   if (job !== undefined && deletions.has(job.jobId))
-    return { ...facts, job: { ...job, message: '', stdoutTail: '', stderrTail: '' } };
+    return { ...facts, job: { ...withoutOwnNames(job), message: '', stdoutTail: '', stderrTail: '' } };
   // The subject of a wait is a step, such as `ID.approve`.
   if (wait !== undefined && deletions.has(subject.id.split('.')[0] ?? ''))
-    return { ...facts, wait: { ...wait, prompt: '', outcome: 'deleted' } };
+    return { ...facts, wait: { ...withoutOwnNames(wait), prompt: '', outcome: 'deleted' } };
   return undefined;
+}
+
+/** A job's name and limit key may identify a customer. Its handler's name doesn't. */
+function withoutOwnNames<Named extends JobNames>({ name: _name, limitKey: _limitKey, ...others }: Named) {
+  return others;
 }

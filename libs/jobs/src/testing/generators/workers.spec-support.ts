@@ -205,5 +205,6 @@ function someEnd(situation: Situation): AttemptEnd {
     message: dice.pick(['', 'wäs ist']),
     signal: dice.pick(['', '', 'SIGKILL']),
     result: Buffer.from(dice.pick(RESULTS) ?? '').toString('base64'),
+    ...(outcome === 'failed' && uses(situation, 19, 0.3) && { expectedError: true }),
   });
 }

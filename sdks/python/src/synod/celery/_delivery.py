@@ -5,6 +5,7 @@ import os
 import sys
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
@@ -47,6 +48,8 @@ class Delivery:
         if events is not None:
             self._request.send_event = events.add
         self._is_received = False
+        self.has_raised_expected_error = False
+        """Whether `run` has ended with an error in the task's `throws`."""
 
     def receive(self) -> None:
         """Logs the task and sends `task_received`, unless this delivery has already done so."""
@@ -75,6 +78,10 @@ class Delivery:
                 return self.report_crash(f"the task raised {error!r}", 0)
             return self._report_failure(error)
         _call_back(request.on_success, (True, _unwrapped(value), runtime) if info else (False, text, runtime))
+        if info and info.state == states.FAILURE:
+            # If `throws` is invalid, Celery has run into the same TypeError, and has made it the task's outcome.
+            with suppress(TypeError):
+                self.has_raised_expected_error = isinstance(info.retval, self._task.throws)
         return None if info is None or info.state == states.IGNORED else info.retval
 
     def report_crash(self, cause: str, ran_seconds: float) -> BaseException | None:

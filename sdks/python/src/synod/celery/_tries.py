@@ -234,7 +234,10 @@ class Tries:
     def _run_task(self, delivery: Delivery) -> BaseException | None:
         if not self._is_revoked:
             self._began_at = time.monotonic()
-            return delivery.run()
+            error = delivery.run()
+            if delivery.has_raised_expected_error:
+                self._context._expected_error = error
+            return error
         delivery.report_revocation()
         return TaskRevokedError("revoked")
 

@@ -651,6 +651,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "display_name": Field("displayName", "string", has_presence=True),
         "replaced_by": Field("replacedBy", "string", has_presence=True),
         "files_not_kept": Field("filesNotKept", "bool", has_presence=True),
+        "expected_error": Field("expectedError", "bool", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),
@@ -1132,6 +1133,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "state": Field("state", "JobState"),
         "finished_at": Field("finishedAtMs", "time"),
         "allowed_failures": Field("allowedFailures", "int32", has_presence=True),
+        "expected_error": Field("expectedError", "bool", has_presence=True),
     },
     "WebhookRefusals": {
         "deliveries": Field("deliveries", "RefusedDelivery", is_list=True),

@@ -52,7 +52,7 @@ function inert(text: string): string {
 }
 
 // If a cut splits a surrogate pair, `keepStart` and `keepEnd` drop the remaining half, which is not valid Unicode.
-function keepStart(text: string, maxCharacters: number): string {
+export function keepStart(text: string, maxCharacters: number): string {
   return text.length <= maxCharacters ? text : `${text.slice(0, maxCharacters - 1).replace(/\p{Cs}$/u, '')}…`;
 }
 

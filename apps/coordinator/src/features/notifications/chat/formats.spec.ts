@@ -2,6 +2,7 @@ import { aMessage } from '../../../testing/messages.spec-support.js';
 import type { Message } from '../message.js';
 import { DISCORD } from './discord.js';
 import { MATTERMOST } from './mattermost.js';
+import { SLACK } from './slack.js';
 import { TEAMS } from './teams.js';
 
 const BLOCKS = '```\nJob: j1\nExit status: 3\n```\n```\ndisk full\n```';
@@ -63,6 +64,14 @@ describe('a message', () => {
 });
 
 describe("a job's text", () => {
+  it.each([...SERVICES, ['Slack', SLACK] as const])(
+    'does not push the task and the key out of %s',
+    (_name, { format }) => {
+      const details = ['Task: shop.buy', 'Limit key: acme', `Why: ${'&'.repeat(1_000)}`];
+      expect(JSON.stringify(format(aMessage([], { details })))).toMatch(/Task: shop\.buy.*Limit key: acme/);
+    },
+  );
+
   it.each(SERVICES)('mentions nobody in %s', (_name, { format }) => {
     const mentions = [
       '@channel',

@@ -2,6 +2,7 @@ import type { Message } from '../message.js';
 import type { Outcome } from '../outcome.js';
 import { permanentFailure } from '../post.js';
 import type { ChatService } from './chat-service.js';
+import { keepStart } from './chat-text.js';
 
 export const SLACK: ChatService = { format, failureOf };
 
@@ -41,7 +42,7 @@ function format({ title, details, job, link, incidentKey, id }: Message): object
     text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
   const plain = (text: string) => ({
     type: 'plain_text',
-    text: escaped(text).slice(-MAX_SLACK_CHARACTERS),
+    text: keepStart(escaped(text), MAX_SLACK_CHARACTERS),
     emoji: false,
   });
   const output = job?.lastLines.join('\n') ?? '';

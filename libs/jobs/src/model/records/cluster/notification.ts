@@ -48,6 +48,14 @@ export const notificationRecord = record({
 });
 export type NotificationRecord = ValueOf<typeof notificationRecord>;
 
+/** What a job is called, and whom it is for. Available since feature level 19. */
+const jobNames = {
+  handler: added(text, 'handler'),
+  /** The job's label `name`. */
+  name: added(text, 'name'),
+  limitKey: added(text, 'limitKey'),
+};
+
 const failedJob = record({
   jobId: text,
   state: jobState,
@@ -60,12 +68,14 @@ const failedJob = record({
   /** The last bytes that the failed job wrote to stdout, in base64. */
   stdoutTail: text,
   stderrTail: text,
+  ...jobNames,
 });
 /**
  * The details of a failed job, for use in an alert message. They are a copy, because a retry may change the job's own
  * record before the message is sent.
  */
 export type FailedJob = ValueOf<typeof failedJob>;
+export type JobNames = Pick<FailedJob, keyof typeof jobNames>;
 
 const runFacts = record({
   schedule: optional(record({ scheduleId: text, nominalMs: integer })),
@@ -146,7 +156,14 @@ const facts = record({
    * `signalName` is set if it is a job's handler that waits, which is possible since level 13.
    */
   wait: added(
-    record({ prompt: text, untilMs: count, outcome: text, queue: added(text), signalName: added(text, 'signalName') }),
+    record({
+      prompt: text,
+      untilMs: count,
+      outcome: text,
+      queue: added(text),
+      signalName: added(text, 'signalName'),
+      ...jobNames,
+    }),
   ),
   /**
    * For an alert about the backlog: which limits are near, and what to do. For a degraded component: why it has failed.

@@ -1,7 +1,7 @@
 import { arraySpec, childPlace, childrenRecord } from '../workflows/workflow.js';
 import { parameter, runInputs } from '../workflows/parameter.js';
 import type { Parameter } from '../workflows/parameter.js';
-import { MASKED_RESULTS_LEVEL, NESTED_WORKFLOWS_LEVEL } from '../feature-levels.js';
+import { EXPECTED_ERRORS_LEVEL, MASKED_RESULTS_LEVEL, NESTED_WORKFLOWS_LEVEL } from '../feature-levels.js';
 import { signalRecord, waitTask } from '../workflows/signal.js';
 import { placementOptions, placementPolicy, workerChoice } from '../workers/placement.js';
 import {
@@ -503,6 +503,8 @@ export const attemptEnd = record({
   progressValue: added(since(16, text), 'progressValue'),
   /** Whether the agent has masked a secret in the result. Absent if the job has no secrets, or the agent didn't say. */
   resultMasked: added(since(MASKED_RESULTS_LEVEL, flag), 'resultMasked'),
+  /** Set if the attempt has failed with an error that is one of its handler's normal answers. */
+  expectedError: added(since(EXPECTED_ERRORS_LEVEL, only(true)), 'expectedError'),
 });
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;

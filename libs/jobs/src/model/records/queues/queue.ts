@@ -104,6 +104,8 @@ export interface QueueRecord extends SetupStatus {
    * that have moved to the on-disk history are not counted.
    */
   readonly counts: Readonly<Record<JobState, number>>;
+  /** The failed and expired jobs in `counts`, without those whose error was expected. */
+  readonly deadLetters: number;
   /** The number of ready jobs whose `limitKey` has reached a limit or is paused. */
   readonly waitingForKey: number;
   /** The number of ready jobs whose priority is not 0. Absent if there are none. */

@@ -2,7 +2,7 @@ import { firingOrigin, jobSpec, jobState } from '../jobs/job.js';
 import type { JobId, JobSource } from '../jobs/job.js';
 import { parameter } from '../workflows/parameter.js';
 import type { RefusedDeliveries } from './refused-deliveries.js';
-import { added, count, integer, optional, orUndefined, text, word } from '../../../record-declarations/cells.js';
+import { added, count, integer, only, optional, orUndefined, text, word } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { since, sinceIf, sinceWords } from '../../../record-declarations/since.js';
@@ -229,7 +229,13 @@ export type TimerProgress = ValueOf<typeof timerProgress>;
 export const scheduleResults = record({
   /** The result of the schedule's most recently finished job. */
   lastResult: optional(
-    record({ jobId: text, state: jobState, finishedAtMs: count, allowedFailures: added(count, 'allowedFailures') }),
+    record({
+      jobId: text,
+      state: jobState,
+      finishedAtMs: count,
+      allowedFailures: added(count, 'allowedFailures'),
+      expectedError: added(only(true), 'expectedError'),
+    }),
   ),
   lastSuccessMs: optional(count),
   /**

@@ -5,6 +5,7 @@ import { parseJobId } from '../../records/jobs/job-id.js';
 import type { JobId, JobRecord, JobState } from '../../records/jobs/job.js';
 import { featuresOfJournal } from '../../records/journals/journal-needs.js';
 import type { WaitReason } from '../../records/jobs/wait-reasons.js';
+import { isDeadLetter } from '../../records/jobs/failures.js';
 import { FINAL_JOB_STATES } from '../../records/jobs/job.js';
 import { EMPTY_JOURNAL, withoutWaitsFor } from '../../records/journals/journal.js';
 import type { Journal } from '../../records/journals/journal.js';
@@ -120,7 +121,7 @@ export class JobTable {
   }
 
   /**
-   * The finished jobs in this table: failed and expired jobs in `deadLetters`, all others in `finished`. Each list has
+   * The finished jobs in this table: dead letters in `deadLetters`, all others in `finished`. Each list has
    * its own size limits.
    */
   get finishedJobs(): { readonly finished: FinishedJobs; readonly deadLetters: FinishedJobs } {
@@ -445,6 +446,7 @@ export class JobTable {
     this.finishedOf(job).add(job);
     this.retentionEnds.add(job);
     this.finishedChildren.add(job);
+    if (isDeadLetter(job)) this.queues.of(job).deadLetters += 1;
     if (this.isOutermostDeadLetter(job)) this.bundles.countDeadLetter(job.specWithoutPackedPayload, 1);
   }
 
@@ -452,6 +454,7 @@ export class JobTable {
     this.finishedOf(job).remove(job);
     this.retentionEnds.remove(job);
     this.finishedChildren.remove(job);
+    if (isDeadLetter(job)) this.queues.of(job).deadLetters -= 1;
     if (this.isOutermostDeadLetter(job)) this.bundles.countDeadLetter(job.specWithoutPackedPayload, -1);
   }
 
@@ -514,8 +517,8 @@ export class JobTable {
     );
   }
 
-  private finishedOf({ state }: JobEntry): FinishedJobs {
-    return state === 'failed' || state === 'expired' ? this.deadLetters : this.finished;
+  private finishedOf(job: JobEntry): FinishedJobs {
+    return isDeadLetter(job) ? this.deadLetters : this.finished;
   }
 
   /**
@@ -653,13 +656,14 @@ function noJobsByState(): Record<JobState, number> {
 }
 
 /**
- * Whether a finished job can be removed from the state at once. Three conditions must hold. The job succeeded or was
- * cancelled. None of its attempts was lost, because that attempt's worker may still report a result. And no user ever
+ * Whether a finished job can be removed from the state at once. Three conditions must hold. The job is no dead
+ * letter. None of its attempts was lost, because that attempt's worker may still report a result. And no user ever
  * retried it, because a duplicate of the retry request may still arrive.
  */
-function isSettled({ state, attempts, retriedAtMs, part }: JobEntry): boolean {
+function isSettled(job: JobEntry): boolean {
+  const { attempts, retriedAtMs, part } = job;
   // A child job (a workflow step or array task) can be removed even if it failed. Users inspect and retry the parent
   // job instead.
-  if ((state !== 'succeeded' && state !== 'cancelled' && part === undefined) || retriedAtMs > 0) return false;
+  if ((isDeadLetter(job) && part === undefined) || retriedAtMs > 0) return false;
   return attempts.every(({ end }) => end?.outcome !== 'lost');
 }

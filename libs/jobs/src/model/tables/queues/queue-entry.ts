@@ -65,6 +65,8 @@ export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
     expired: 0,
   };
 
+  /** How many of the queue's dead letters the state keeps. */
+  deadLetters = 0;
   /** How many of the jobs in `counts.waiting` are running workflows and arrays. */
   private runningParents = 0;
   private readyWithKey = 0;
@@ -270,6 +272,7 @@ export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
       queue: this.queue,
       settings: setup?.settings ?? NO_QUEUE_SETTINGS,
       counts: { ...this.counts, waiting: this.counts.waiting - this.runningParents },
+      deadLetters: this.deadLetters,
       waitingForKey: this.keys?.waiting ?? 0,
       ...(setup?.status(timeMs) ?? NO_SETUP),
       ...(limits.length > 0 && { limits: limits.map(({ name }) => name) }),

@@ -25,10 +25,12 @@ export interface AttemptEnd {
   'waitsForValueStore'?: (boolean) | undefined;
   'progressValue'?: (string) | undefined;
   'resultMasked'?: (boolean) | undefined;
+  'expectedError'?: (boolean) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
   '_progressValue'?: "progressValue" | undefined;
   '_resultMasked'?: "resultMasked" | undefined;
+  '_expectedError'?: "expectedError" | undefined;
 }
 
 export interface AttemptEnd__Output {
@@ -49,8 +51,10 @@ export interface AttemptEnd__Output {
   'waitsForValueStore': (boolean);
   'progressValue'?: (string);
   'resultMasked'?: (boolean);
+  'expectedError'?: (boolean);
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
   '_progressValue'?: "progressValue";
   '_resultMasked'?: "resultMasked";
+  '_expectedError'?: "expectedError";
 }

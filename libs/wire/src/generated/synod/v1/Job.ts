@@ -59,6 +59,7 @@ export interface Job {
   'displayName'?: (string) | undefined;
   'replacedBy'?: (string) | undefined;
   'filesNotKept'?: (boolean) | undefined;
+  'expectedError'?: (boolean) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -81,6 +82,7 @@ export interface Job {
   '_displayName'?: "displayName" | undefined;
   '_replacedBy'?: "replacedBy" | undefined;
   '_filesNotKept'?: "filesNotKept" | undefined;
+  '_expectedError'?: "expectedError" | undefined;
 }
 
 export interface Job__Output {
@@ -129,6 +131,7 @@ export interface Job__Output {
   'displayName'?: (string);
   'replacedBy'?: (string);
   'filesNotKept'?: (boolean);
+  'expectedError'?: (boolean);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -151,4 +154,5 @@ export interface Job__Output {
   '_displayName'?: "displayName";
   '_replacedBy'?: "replacedBy";
   '_filesNotKept'?: "filesNotKept";
+  '_expectedError'?: "expectedError";
 }

@@ -8,7 +8,9 @@ export interface ScheduleResult {
   'state'?: (_synod_v1_JobState) | undefined;
   'finishedAtMs'?: (number | string | Long) | undefined;
   'allowedFailures'?: (number) | undefined;
+  'expectedError'?: (boolean) | undefined;
   '_allowedFailures'?: "allowedFailures" | undefined;
+  '_expectedError'?: "expectedError" | undefined;
 }
 
 export interface ScheduleResult__Output {
@@ -16,5 +18,7 @@ export interface ScheduleResult__Output {
   'state': (_synod_v1_JobState__Output);
   'finishedAtMs': (string);
   'allowedFailures'?: (number);
+  'expectedError'?: (boolean);
   '_allowedFailures'?: "allowedFailures";
+  '_expectedError'?: "expectedError";
 }

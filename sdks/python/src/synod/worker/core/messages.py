@@ -278,6 +278,8 @@ class Finished(NamedTuple):
     """Takes the place of the last value in the attempt's log."""
     held_by_patch: str | None = None
     """Why the handler's code must not continue the job. `snooze_ms` is set too."""
+    is_error_expected: bool = False
+    """The error is one of the handler's normal answers."""
 
 
 class Cleared(NamedTuple):

@@ -72,6 +72,7 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
             message=finished.error_message,
             retry_advice=None if finished.retry_advice is None else wire.RetryAdvice.FromString(finished.retry_advice),
             progress_value=finished.progress_value,
+            expected_error=finished.is_error_expected or None,
         )
     return wire.AttemptEnd(
         outcome=wire.ATTEMPT_STATE_SUCCEEDED, result=finished.result, progress_value=finished.progress_value

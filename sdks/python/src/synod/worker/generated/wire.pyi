@@ -70,7 +70,8 @@ class AttemptEnd(Message):
     waits_for_value_store: bool
     progress_value: str
     result_masked: bool
-    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ..., result_ref: ValueRef | None = ..., outputs: Sequence[Output] | None = ..., waits_for_value_store: bool | None = ..., progress_value: str | None = ..., result_masked: bool | None = ...) -> None: ...
+    expected_error: bool
+    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ..., result_ref: ValueRef | None = ..., outputs: Sequence[Output] | None = ..., waits_for_value_store: bool | None = ..., progress_value: str | None = ..., result_masked: bool | None = ..., expected_error: bool | None = ...) -> None: ...
 
 class AttemptRef(Message):
     job_id: str

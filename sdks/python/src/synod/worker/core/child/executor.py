@@ -309,7 +309,7 @@ class Executor:
             finished = finished._replace(progress_value=call.context._last_progress_value)
         self._output.flush()
         # The error's traceback leads back to the call, and the cycle would keep the handler's variables alive.
-        call.error = call.input_error = None
+        call.error = call.input_error = context._expected_error = None
         if _has_large_value(finished, call.run):
             in_background(partial(self._report_large_value, call, finished))
         else:
@@ -364,7 +364,7 @@ class Executor:
                 self._log_traceback(call, error)
         if error is None:
             return Finished(key, result)
-        failure = _failure_of(call, error)
+        failure = _failure_of(call, error)._replace(is_error_expected=error is context._expected_error)
         if note := journal.note_on(error):
             failure = with_note(failure, note)
         return with_retry_advice(failure, context, error)
