@@ -21,10 +21,13 @@ export function itemsText({ displayName = '', item }: Job): string | undefined {
   return /^\S+ \((.*)\)$/s.exec(displayName)?.[1] ?? item;
 }
 
-export function stateOf({ state, skipped, markedSucceeded, parts }: Job): string {
+export function stateOf({ state, skipped, markedSucceeded, expectedError, parts }: Job): string {
+  if (expectedError) return FAILED_AS_EXPECTED;
   if (markedSucceeded && state === 'succeeded') return 'succeeded (marked)';
   return skipped ? 'skipped' : stateWithFailures(state, parts?.allowedFailures);
 }
+
+export const FAILED_AS_EXPECTED = 'failed (expected)';
 
 /** Tells a success with allowed failures from a plain one. */
 export function stateWithFailures(state: string, allowedFailures: number | undefined): string {

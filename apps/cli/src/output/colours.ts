@@ -40,6 +40,7 @@ const STATE_COLOURS: Readonly<Record<string, Colour>> = {
   unreachable: 'red',
   expired: 'red',
   'succeeded with failures': 'yellow',
+  'failed (expected)': 'yellow',
   cancelled: 'yellow',
   interrupted: 'yellow',
   candidate: 'yellow',

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec, ProgressMark } from '@synod/client';
 import { formatDuration } from '@synod/config';
+import { taskName } from '@synod/wire';
 import { shellWord } from '../text/shell-word.js';
 import { awaitedRunLines } from './awaited-run-text.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
@@ -21,17 +22,22 @@ import { awaitsOnlySignals, promptText, signalLines } from './signal-text.js';
 import { callerAndWaitLines, isSuspension, suspensionText } from './suspension-text.js';
 import { duration, localTime } from './times.js';
 
-/** Formats a task in one line: the command as it would be typed, the HTTP request, or the handler's name. */
+/** Formats a task in one line: the command as it would be typed, the HTTP request, or the job's name and handler. */
 export function taskText(spec: JobSpec): string {
   if (spec.workflow !== undefined) return `workflow ${spec.labels?.['name'] ?? ''}`.trim();
   if (spec.wait?.schedule) return `wait for the schedule ${spec.wait.schedule}`;
   if (spec.wait !== undefined) return `wait${promptText(spec.wait)}`;
   if (spec.http !== undefined) return `${spec.http.method ?? 'GET'} ${spec.http.url}`;
-  if (spec.handler !== undefined) return `handler ${spec.handler.handler}`;
+  if (spec.handler !== undefined) return handlerText(spec.handler.handler, spec.labels?.['name']);
   const { command, script, image, args = [] } = spec.exec;
   if (script !== undefined) return `script ${[script.trim(), ...args].map(shellWord).join(' ')}`;
   if (command === '' && image !== undefined) return `image ${[image, ...args].map(shellWord).join(' ')}`;
   return importedCommand(spec) ?? [command, ...args].map(shellWord).join(' ');
+}
+
+function handlerText(handler: string, name: string | undefined): string {
+  const text = taskName(handler, name);
+  return text === handler ? `handler ${handler}` : text;
 }
 
 /**
@@ -79,6 +85,7 @@ export function jobText(
     ...repairs.map((advice): [string, string] => ['repair', advice]),
     ...notCountedLines(job),
     ...lostFilesLines(job),
+    ...expectedErrorLines(job),
     ['task', taskText(spec)],
     ...containerLines(spec),
     ...filesLines(spec),
@@ -160,6 +167,11 @@ function lostFilesLines({ filesNotKept }: Job): [string, string][] {
       "it can't be retried, because its files have expired or were displaced by newer uploads: submit it again with its files",
     ],
   ];
+}
+
+function expectedErrorLines({ expectedError }: Job): [string, string][] {
+  if (!expectedError) return [];
+  return [['note', 'its task expects this error, so no alert or redrive follows']];
 }
 
 function notCountedLines({ notCounted }: Job): [string, string][] {

@@ -2,7 +2,7 @@ import type { FiringDecision, JobSpec, Schedule, ScheduleSpec } from '@synod/cli
 import { offsetMsAt } from '@synod/cron';
 import { KEEP_RUNS_DEFAULT } from '@synod/wire';
 import { counted } from '../text/counted.js';
-import { stateWithFailures } from './child-jobs-text.js';
+import { FAILED_AS_EXPECTED, stateWithFailures } from './child-jobs-text.js';
 import { declaredValueLines } from '../values/value-text.js';
 import { containerLines } from './container-text.js';
 import { filesLines } from './files-text.js';
@@ -101,7 +101,9 @@ function childLines({ workflow, array, broadcast }: JobSpec): [string, string][]
 
 /** Formats the state of the schedule's last job, and whether the schedule is late. */
 export function lastText({ lastResult, lateSinceMs }: Schedule): string {
-  const state = lastResult && stateWithFailures(lastResult.state, lastResult.allowedFailures);
+  const state = lastResult?.expectedError
+    ? FAILED_AS_EXPECTED
+    : lastResult && stateWithFailures(lastResult.state, lastResult.allowedFailures);
   return [state ?? [], lateSinceMs === undefined ? [] : 'late'].flat().join(', ') || '-';
 }
 

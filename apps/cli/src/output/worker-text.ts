@@ -1,13 +1,34 @@
 import type { Worker } from '@synod/client';
 import { counted } from '../text/counted.js';
 import { paintState, type Paint } from './colours.js';
+import { fitsCell, listCell, wrappedList } from './list-text.js';
 import { resourcesText } from './resources-text.js';
 import { duration, localTime } from './times.js';
 
-/** Lists what a worker can run: commands, HTTP requests, pods and handlers. */
-export function runs({ runsExec, runsHttp, podTemplates = [], handlers }: Worker): string {
+/** The column in which the values of `worker show` begin. */
+const VALUE_COLUMN = 13;
+
+/** Says in a table's cell what a worker can run. Handlers are only counted, unless all of their names fit. */
+export function runsCell(worker: Worker): string {
+  const { handlers } = worker;
+  const shown = handlers.length <= 1 || fitsCell(handlers) ? handlers : [`${handlers.length} handlers`];
+  return [...kindsOf(worker), ...shown].join(',') || '-';
+}
+
+export function labelsCell(worker: Worker): string {
+  return listCell(labelsOf(worker));
+}
+
+/** Lists what a worker can run besides its handlers. */
+function kindsOf({ runsExec, runsHttp, podTemplates = [] }: Worker): string[] {
   const kinds = [runsExec && 'commands', runsHttp && 'requests', podTemplates.length > 0 && 'pods'];
-  return [...kinds.filter(Boolean), ...handlers].join(',') || '-';
+  return kinds.filter((kind) => kind !== false);
+}
+
+function labelsOf({ labels }: Worker): string[] {
+  return Object.entries(labels)
+    .map(([key, value]) => `${key}=${value}`)
+    .sort();
 }
 
 /** Formats the time since the worker's last heartbeat or, for a lost worker, since it was declared lost. */
@@ -18,14 +39,13 @@ export function lastSeenText({ heardAgoMs, lostAtMs }: Worker): string {
 
 /** Formats a worker for `worker show`. */
 export function workerText(worker: Worker, paint: Paint): string {
-  const labels = Object.entries(worker.labels).map(([key, value]) => `${key}=${value}`);
   const lines: [string, string][] = [
     ['worker', worker.workerId],
     ['state', paintState(paint, worker.state)],
     ['scheduling', schedulingText(worker, paint)],
     ['busy', `${worker.activeAttempts} of ${worker.capacity}`],
-    ['runs', runs(worker)],
-    ['labels', labels.join(', ') || '-'],
+    ['runs', wrappedList([...kindsOf(worker), ...worker.handlers], VALUE_COLUMN)],
+    ['labels', wrappedList(labelsOf(worker), VALUE_COLUMN)],
     ['load', loadText(worker)],
     ['host', worker.host || '-'],
     ['version', worker.version || '-'],
@@ -33,14 +53,14 @@ export function workerText(worker: Worker, paint: Paint): string {
     ['registered', `${localTime(worker.registeredAtMs)}, incarnation ${worker.incarnation}`],
     ['last seen', lastSeenText(worker)],
   ];
-  if (worker.podTemplates?.length) lines.push(['templates', worker.podTemplates.join(', ')]);
+  if (worker.podTemplates?.length) lines.push(['templates', wrappedList(worker.podTemplates, VALUE_COLUMN)]);
   for (const [name, problem] of Object.entries(worker.load?.templateProblems ?? {}))
     lines.push(['problem', `template ${name}: ${problem}`]);
   const offered = resourcesText(worker.resources);
   if (offered !== '') lines.push(['resources', offered], ['reserved', resourcesText(worker.heldResources) || '-']);
   if (worker.lostAtMs !== undefined)
     lines.push(['lost', `${localTime(worker.lostAtMs)}; ${counted(worker.movedJobs, 'job', 'jobs')} moved`]);
-  return lines.map(([name, value]) => `${`${name}:`.padEnd(12)} ${value}\n`).join('');
+  return lines.map(([name, value]) => `${`${name}:`.padEnd(VALUE_COLUMN)}${value}\n`).join('');
 }
 
 function schedulingText({ scheduling, schedulingReason, evictAtMs }: Worker, paint: Paint): string {

@@ -1,3 +1,4 @@
+import { taskName } from '@synod/wire/browser';
 import type { JobSpec } from '../api/types.js';
 import { taskOf } from '../text/jobs.js';
 
@@ -6,7 +7,7 @@ export function TaskLine({ spec }: { spec: JobSpec | undefined }) {
   return (
     <div class="task-line">
       <span class="muted whole">{kindOf(spec)}</span>
-      <pre tabIndex={0}>{taskOf(spec)}</pre>
+      <pre tabIndex={0}>{spec?.handler ? taskName(spec.handler.handler, spec.labels['name']) : taskOf(spec)}</pre>
     </div>
   );
 }

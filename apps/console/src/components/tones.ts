@@ -8,6 +8,7 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
     'approval',
     'awaitsApproval',
     'succeededWithFailures',
+    'failedAsExpected',
     'allowedFailure',
     'interrupted',
     'missing',

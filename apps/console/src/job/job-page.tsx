@@ -78,11 +78,14 @@ function Details({ job }: { job: Job }) {
       {job.waitReason === 'signal' ? <WaitingJob job={job} /> : <WaitingSteps workflow={job} />}
       {shown && <AttemptProgress key={`${jobId} ${shown.attempt}`} job={job} attempt={shown} />}
       {job.finishedAtMs && state !== 'succeeded' && (
-        <p class={`note ${toneOf(state)}`}>
+        <p class={`note ${job.expectedError ? 'warn' : toneOf(state)}`}>
           It {state === 'cancelled' ? 'was cancelled' : state} <Ago timeMs={job.finishedAtMs} />
           {outcomeOf(job) && ': '}
           <strong>{outcomeOf(job)}</strong>
         </p>
+      )}
+      {job.expectedError && (
+        <p class="note idle">Its task expects this error, so it raises no alert and no bulk retry repeats it.</p>
       )}
       <OutdatedNote job={job} />
       {job.notCounted && <p class="note warn">This run doesn’t count for its day: {job.notCounted}.</p>}

@@ -1,3 +1,4 @@
+import { taskName } from '@synod/wire/browser';
 import { path, withQuery, type Query } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Job, JobList } from '../api/types.js';
@@ -106,6 +107,8 @@ function subtitleOf(job: Job): string {
 /** Describes the progress of a job's child jobs, or what the job runs if its name doesn't say so. */
 function activityOf(job: Job): string | undefined {
   const { jobId, parts, spec } = job;
+  // A child job's title is its step, so its own name, such as that of a job in a BullMQ flow, goes here.
+  if (job.part !== undefined && spec?.handler && !parts) return taskName(spec.handler.handler, spec.labels['name']);
   if (parts === undefined) return givenName(job) && taskOf(spec);
   const progress = `${number(parts.succeeded)} of ${counted(parts.size, childNoun(job))} succeeded`;
   const pending = parts.pendingReason && `Pending: ${parts.pendingReason.replace(`${jobId}.`, '')}`;

@@ -120,7 +120,8 @@ function undoneAlerts(undone: UndoneWork | undefined): Alert[] {
 }
 
 function scheduleAlerts({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: Schedule): Alert[] {
-  if (lateSinceMs === undefined && toneOf(lastResult?.state) !== 'bad') return [];
+  const hasFailed = toneOf(lastResult?.state) === 'bad' && !lastResult?.expectedError;
+  if (lateSinceMs === undefined && !hasFailed) return [];
   const success = lastSuccessMs ? (
     <>
       last succeeded <Ago timeMs={lastSuccessMs} />

@@ -76,6 +76,7 @@ export function stateOf(job: Job): string | undefined {
   if (job.waitReason === 'scheduleRun') return job.awaitedRun?.status === 'ready' ? 'awaitsTurn' : 'awaitsRun';
   if (job.waitReason === 'snooze' && job.spec?.poll) return 'polling';
   if (job.skipped) return 'skipped';
+  if (job.expectedError) return 'failedAsExpected';
   return job.cancelRequested && !hasEnded(job)
     ? 'cancelling'
     : detailedState({ state: job.state, allowedFailures: job.parts?.allowedFailures, turn: job.parts?.turn });

@@ -10,9 +10,12 @@ import { Card, Loaded, Page } from '../components/layout.js';
 import { Ago, Badge, Meter } from '../components/marks.js';
 import { Table, type Column } from '../components/table.js';
 import { parameter } from '../shell/router.js';
-import { number, pairs, size } from '../text/format.js';
+import { counted, number, pairs, size } from '../text/format.js';
 import { WorkerActions } from './worker-actions.js';
 import { rankOf, statusOf, whyAvoided } from './worker-text.js';
+
+/** A worker with more handlers or labels than this shows only their number at first. */
+const MAX_UNFOLDED = 5;
 
 const COLUMNS: readonly Column<Worker>[] = [
   {
@@ -41,17 +44,7 @@ const COLUMNS: readonly Column<Worker>[] = [
     title: 'Load',
     cell: ({ load }) => load && `${load.loadPerProcessor.toFixed(2)} per processor, ${size(load.freeMemoryBytes)} free`,
   },
-  {
-    title: 'Runs',
-    cell: (it) => (
-      <>
-        {[it.runsExec && 'commands', it.runsHttp && 'requests', it.podTemplates?.length && 'pods', ...it.handlers]
-          .filter(Boolean)
-          .join(', ')}
-        <small>{pairs(it.labels)}</small>
-      </>
-    ),
-  },
+  { title: 'Runs', cell: (it) => <Runs {...it} /> },
   { title: 'Actions', variant: 'buttons', cell: (it) => <WorkerActions {...it} /> },
 ];
 
@@ -87,6 +80,33 @@ export function WorkersPage({ cluster }: { cluster: Live<Cluster> }) {
         )}
       </Loaded>
     </Page>
+  );
+}
+
+/** Shows what a worker can run, and its labels. Long lists are folded, so that each worker's row stays low. */
+function Runs({ runsExec, runsHttp, podTemplates, handlers, labels }: Worker) {
+  const kinds = [runsExec && 'commands', runsHttp && 'requests', podTemplates?.length && 'pods'].filter(Boolean);
+  const foldsHandlers = handlers.length > MAX_UNFOLDED;
+  const labelCount = Object.keys(labels).length;
+  return (
+    <>
+      {[...kinds, ...(foldsHandlers ? [] : handlers)].join(', ')}
+      {foldsHandlers && <Folded summary={counted(handlers.length, 'handler')} text={handlers.join(', ')} />}
+      {labelCount > MAX_UNFOLDED ? (
+        <Folded summary={counted(labelCount, 'label')} text={pairs(labels)} />
+      ) : (
+        <small>{pairs(labels)}</small>
+      )}
+    </>
+  );
+}
+
+function Folded({ summary, text }: { summary: string; text: string }) {
+  return (
+    <details>
+      <summary>{summary}</summary>
+      <small>{text}</small>
+    </details>
   );
 }
 

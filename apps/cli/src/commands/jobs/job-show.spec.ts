@@ -24,6 +24,22 @@ describe('job show', () => {
     );
   });
 
+  it("puts a job's name before its handler, as the list of jobs does", async () => {
+    await cli.run('submit', '--handler', 'bullmq:mail', '--label', 'name=welcome');
+    cli.freshIo();
+    await cli.run('job', 'show', 'j1');
+    await cli.run('jobs');
+    expect(cli.io.stdout.text.match(/ welcome \(bullmq:mail\)/g)).toHaveLength(2);
+  });
+
+  it('says that an error was expected', async () => {
+    await shown('', {});
+    cli.cluster.jobs.set('j1', { ...cli.cluster.jobs.get('j1'), state: 'JOB_STATE_FAILED', expectedError: true });
+    cli.freshIo();
+    await cli.run('job', 'show', 'j1');
+    expect(cli.io.stdout.text).toContain('state:      failed (expected)\nnote:       its task expects this error');
+  });
+
   it('prints a long integer with all of its digits', async () => {
     expect(await shown('', { result: Buffer.from('{"id": 1234567890123456789}') })).toContain('1234567890123456789');
   });

@@ -1,4 +1,5 @@
 import type { Limit } from '@synod/client';
+import { listCell, wrappedList } from '../../output/list-text.js';
 import type { Column } from '../../output/table.js';
 import {
   fieldsText,
@@ -8,12 +9,13 @@ import {
   stateWithReason,
   tokenLines,
   type Field,
+  VALUE_COLUMN,
 } from '../queues/queue-text.js';
 
 export const LIMIT_COLUMNS: readonly Column<Limit>[] = [
   { title: 'limit', value: ({ name }) => name, shrinks: true },
   { title: 'state', value: stateOf },
-  { title: 'queues', value: ({ settings }) => settings.queues.join(','), shrinks: true, dispensable: 2 },
+  { title: 'queues', value: ({ settings }) => listCell(settings.queues), shrinks: true, dispensable: 2 },
   { title: 'ready', value: ({ ready }) => String(ready), align: 'right' },
   { title: 'running', value: runningText, align: 'right' },
   { title: 'limits', value: limitsText, shrinks: true, dispensable: 1 },
@@ -25,7 +27,7 @@ export function limitText(limit: Limit): string {
   const fields: Field[] = [
     ['limit', name],
     ['state', stateWithReason(limit)],
-    ['queues', limit.settings.queues.join(', ')],
+    ['queues', wrappedList(limit.settings.queues, VALUE_COLUMN)],
     ['running', runningText(limit)],
     ['ready', String(limit.ready)],
     ['limits', limitsText(limit)],

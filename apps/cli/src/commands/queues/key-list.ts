@@ -2,6 +2,7 @@
 import type { QueueKey, QueueKeys } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
 import { Option } from 'commander';
+import { listCell } from '../../output/list-text.js';
 import { renderTable, type Column } from '../../output/table.js';
 import { duration, localTime, shortLocalTime } from '../../output/times.js';
 import type { CliSession } from '../../session/session.js';
@@ -130,5 +131,6 @@ function pauseText({ paused, pausedUntilMs }: Row, timeText: (timeMs: number) =>
 }
 
 function queuesText({ queues = [] }: Row): string {
-  return queues.map(({ queue, ready, running }) => `${queue} ${ready + running}`).join(', ') || '-';
+  const counts = queues.map(({ queue, ready, running }) => `${queue} ${ready + running}`);
+  return listCell(counts, ', ');
 }

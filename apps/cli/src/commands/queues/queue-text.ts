@@ -2,6 +2,9 @@ import type { KeyLimits, Limit, LimitSettings, Queue, QueueSettings } from '@syn
 import { formatRate } from '@synod/job-file';
 import { localTime } from '../../output/times.js';
 
+/** The column in which {@link fieldsText} begins the values. */
+export const VALUE_COLUMN = 15;
+
 /** One line of `queue show` or `limit show`. */
 export type Field = readonly [name: string, value: string];
 
@@ -40,7 +43,7 @@ export function tokenLines({ tokens, nextTokenMs }: Queue | Limit): Field[] {
 }
 
 export function fieldsText(fields: readonly Field[]): string {
-  return fields.map(([name, value]) => `${`${name}:`.padEnd(14)} ${value}\n`).join('');
+  return fields.map(([name, value]) => `${`${name}:`.padEnd(VALUE_COLUMN - 1)} ${value}\n`).join('');
 }
 
 /** Describes a key's own limits. Returns undefined if it has none. */

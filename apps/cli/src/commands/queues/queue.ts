@@ -4,6 +4,7 @@ import { formatDuration, option, type UsageCommand } from '@synod/config';
 import { formatRate } from '@synod/job-file';
 import { checked, withExamples } from '../../flags/flags.js';
 import { duration, localTime, shortLocalTime } from '../../output/times.js';
+import { taskText } from '../../output/job-text.js';
 import { purposeColumns } from '../../output/parameter-text.js';
 import type { CliSession } from '../../session/session.js';
 import { counted } from '../../text/counted.js';
@@ -168,11 +169,13 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
   list.action(async (name: string, { limit: most = 100 }: { readonly limit?: number }) => {
     const jobs: Job[] = [];
     for await (const job of session.client.list({ states: ['failed', 'expired'], queue: name })) {
+      if (job.expectedError) continue;
       if (jobs.push(job) >= most) break;
     }
     const columns = [
       { title: 'job', value: (job: Job) => job.jobId },
       { title: 'state', value: (job: Job) => job.state },
+      { title: 'task', value: (job: Job) => taskText(job.spec), shrinks: true, dispensable: 0 },
       ...purposeColumns(jobs),
       {
         title: 'finished',

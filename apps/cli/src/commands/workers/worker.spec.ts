@@ -79,3 +79,32 @@ describe('worker scheduling', () => {
     expect(cli.cluster.worker.scheduling).toBe('WORKER_SCHEDULING_DRAINING');
   });
 });
+
+describe('a worker with many handlers and labels', () => {
+  const handlers = Array.from({ length: 60 }, (_, index) => `shop.orders.tasks.send_invoice_${index}`);
+  const queues = Array.from({ length: 20 }, (_, index) => `queue-${index}`);
+  const widest = () => Math.max(...cli.io.stdout.text.split('\n').map((line) => line.length));
+
+  beforeEach(() => {
+    const labels = Object.fromEntries(queues.map((queue) => [`celery.queue/${queue}`, queue]));
+    cli.cluster.worker = { ...cli.cluster.worker, runsExec: false, runsHttp: false, handlers, labels };
+  });
+
+  it('has a short row in worker list, even in a pipe', async () => {
+    await run('worker', 'list');
+    expect(cli.io.stdout.text).toMatch(/ 60 handlers +celery.queue\/queue-0=queue-0 \+19 /);
+    expect(widest()).toBeLessThanOrEqual(120);
+  });
+
+  it('has all of them in worker show, within 80 columns', async () => {
+    await run('worker', 'show', 'w1');
+    expect(cli.io.stdout.text.match(/shop\.[\w.]+/g)).toEqual(handlers);
+    expect(cli.io.stdout.text.match(/(?<==)queue-\d+/g)).toHaveLength(queues.length);
+    expect(widest()).toBeLessThanOrEqual(80);
+  });
+
+  it('has all of them in the JSON of worker list', async () => {
+    await run('worker', 'list', '--output', 'json');
+    expect(printed()).toMatchObject([{ handlers }]);
+  });
+});

@@ -3,7 +3,7 @@ import type { UsageCommand } from '@synod/config';
 import { RECENT_LOSS_MS } from '@synod/wire';
 import { withExamples } from '../../flags/flags.js';
 import { paintState } from '../../output/colours.js';
-import { lastSeenText, runs, workerText } from '../../output/worker-text.js';
+import { labelsCell, lastSeenText, runsCell, workerText } from '../../output/worker-text.js';
 import type { CliSession } from '../../session/session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js';
 import { addSchedulingCommands } from './worker-scheduling.js';
@@ -17,7 +17,7 @@ export function addWorkerCommand(root: UsageCommand, session: CliSession): void 
     .summary('list the workers')
     .description(
       'Lists online workers and workers that were lost in the last day. With --output json, lists only online ' +
-        'workers.',
+        'workers. The table shortens long lists of handlers and labels, which synod worker show prints in full.',
     )
     .option('--all', 'include workers that were lost earlier or have left');
   withExamples(command, [['synod worker list --all', 'list current and former workers']]);
@@ -58,7 +58,6 @@ const REASON = { title: 'reason', value: ({ schedulingReason }: Worker) => sched
 
 function columns(session: CliSession) {
   const { paint } = session;
-  const labels = ({ labels }: Worker) => Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   return [
     { title: 'worker', value: (worker: Worker) => worker.workerId, shrinks: true },
     { title: 'state', value: (worker: Worker) => paintState(paint, stateOf(worker)) },
@@ -67,8 +66,8 @@ function columns(session: CliSession) {
       value: (worker: Worker) => `${worker.activeAttempts}/${worker.capacity}`,
       align: 'right' as const,
     },
-    { title: 'runs', value: (worker: Worker) => runs(worker), shrinks: true, dispensable: 4 },
-    { title: 'labels', value: (worker: Worker) => labels(worker).join(',') || '-', shrinks: true, dispensable: 3 },
+    { title: 'runs', value: runsCell, shrinks: true, dispensable: 4 },
+    { title: 'labels', value: labelsCell, shrinks: true, dispensable: 3 },
     { title: 'coordinator', value: (worker: Worker) => worker.coordinatorId, dispensable: 1 },
     { title: 'last seen', value: (worker: Worker) => lastSeenText(worker), align: 'right' as const, dispensable: 5 },
     { title: 'host', value: (worker: Worker) => worker.host, shrinks: true, dispensable: 2 },
