@@ -59,6 +59,12 @@ export const PYTHON = [
         bytes(`${SOURCE}/celery/_batches.py`, '_MAX_PAYLOAD_BYTES'),
       ],
       [
+        'Tasks that `celery synod-move` moves in one batch',
+        count(`${SOURCE}/celery/_move/batches.py`, 'MAX_TASKS'),
+        ', or ',
+        bytes(`${SOURCE}/celery/_move/batches.py`, 'MAX_BYTES'),
+      ],
+      [
         'Scheduled tasks of a queue, or revoked ids, that `celery inspect` lists',
         count(`${SOURCE}/celery/_inspection.py`, 'MAX_LISTED'),
       ],

@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 
 UNSTARTED: list[JobState] = ["waiting", "ready"]
 PURGED = "its queue was purged through Celery"
+REVOKED = "revoked"
 
 # The module `signal` lacks this name for a sender on Windows.
 _SIGKILL = 9
@@ -52,8 +53,9 @@ def _end_revocation() -> None:
         unique_key=job.spec["unique_key"],
         labels=task_labels(),
         states=UNSTARTED,
-        until=job.submitted_at + REVOCATION_LIFETIME,
-        reason="revoked",
+        # A revocation that has moved from Redis may last longer.
+        until=job.spec.get("run_at") or job.submitted_at + REVOCATION_LIFETIME,
+        reason=REVOKED,
     )
 
 
@@ -62,7 +64,7 @@ def revoke(task_id: str, *, terminate_with: int | None) -> None:
     # The task may be sent only later, as the next task of a chain or as a retry.
     client.submit(revocation_handler().job(unique_key=task_id, limit_key=""))
     states: list[JobState] = [*UNSTARTED, "assigned", "running"] if terminate_with else UNSTARTED
-    reason = reason_with(terminate_with) if terminate_with else "revoked"
+    reason = reason_with(terminate_with) if terminate_with else REVOKED
     force = terminate_with == _SIGKILL
     client.cancel_many(unique_key=task_id, labels=task_labels(), states=states, reason=reason, force=force)
 

@@ -23,6 +23,7 @@ from synod.celery._errors import ClusterUnavailable, as_broker_errors
 from synod.celery._event_channel import EventChannel, drop_published_event, is_event_exchange, is_event_queue
 from synod.celery._limit_keys import KeyFunction, inheritance_option, key_properties, load_key_function
 from synod.celery._messages import SENT_EVENT_PROPERTY, TaskMessage, queue_name, task_labels
+from synod.celery._migrate import refuse_migration
 from synod.celery._result_backend import check_result_backend
 from synod.celery._revocations import UNSTARTED, purge
 from synod.celery._routing import CONTROL_SUFFIX, applications
@@ -176,6 +177,7 @@ class Transport(virtual.Transport):
 
     def __init__(self, client: Any, **kwargs: Any) -> None:
         super().__init__(client, **kwargs)
+        refuse_migration()
         self.settings = broker_settings(client)
         # A list with one URL would make kombu parse that URL by its own rules at each retry.
         client.cycle = None

@@ -30,6 +30,15 @@ from synod.celery._limits import has_rate_limit, wait_for_rate_limit
 from synod.celery._messages import LIMIT_KEY_PROPERTY, TASK_LABEL, TaskMessage, handler_name, queue_name
 from synod.celery._revocations import is_revoked, revocations_queue
 from synod.celery._transport import publisher
+from synod.celery._try_entries import (
+    START_PREFIX,
+    changes_between,
+    crash_entry,
+    has_to_run_again,
+    start_entry,
+    try_entry,
+    with_changes,
+)
 from synod.celery._worker_state import WorkerState
 from synod.worker.core.child.journal_store import ClusterStore
 from synod.worker.core.messages import Needs
@@ -42,7 +51,6 @@ RETRIES_THAT_KEEP_THEIR_PLACE = 3
 """Celery's default `max_retries`. A later retry lets the tasks that wait go first."""
 # How often a crash is reported to Celery if the report itself fails, as it does while the result backend is down.
 _MAX_CRASH_REPORTS = 5
-_START_PREFIX = "start of try "
 
 
 def needs_of(app: Any) -> Needs:
@@ -53,7 +61,7 @@ def needs_of(app: Any) -> Needs:
         may_prefetch=app.conf.worker_prefetch_multiplier != 1 and not app.conf.get("worker_disable_prefetch"),
         watched_queue=revocations_queue(),
         journaled_handlers=frozenset(handler_name(task.name) for task in tasks),
-        start_prefix=_START_PREFIX,
+        start_prefix=START_PREFIX,
         direct_start_handlers=frozenset(handler_name(task.name) for task in direct),
         message_label=TASK_LABEL,
     )
@@ -95,9 +103,8 @@ class Tries:
         publisher.set(self._publish)
         try:
             while self._error is None:
-                changes = json.loads(self._run_or_replay_try())
-                headers = self._message.headers | changes["headers"]
-                self._message = replace(self._message, headers=headers, is_redelivered=changes["is_redelivered"])
+                changes = self._run_or_replay_try()
+                self._message = with_changes(self._message, changes)
                 self._number += 1
                 self._delivery = None
         except _JobEnded as ended:
@@ -132,7 +139,7 @@ class Tries:
 
     def _run_or_replay_try(self) -> str:
         """Returns how the next try's message differs from this try's, or raises `_JobEnded`."""
-        context, name = self._context, f"try {self._number}"
+        context, name = self._context, try_entry(self._number)
         if not self._await_supervisors_start():
             is_new = self._begin(name)
         elif has_rate_limit(self._task):
@@ -147,7 +154,7 @@ class Tries:
         except synod.StepFailed as failure:
             action = partial(self._recover, name, f"{failure.error_name}: {failure.message}")
         return context.step(
-            f"crash of {name}", lambda: self._settle(action), retry={"max_attempts": _MAX_CRASH_REPORTS}
+            crash_entry(self._number), lambda: self._settle(action), retry={"max_attempts": _MAX_CRASH_REPORTS}
         )
 
     def _await_supervisors_start(self) -> bool:
@@ -161,7 +168,7 @@ class Tries:
 
     def _begin(self, name: str) -> bool:
         """Returns False if the journal shows that the try has started in an earlier attempt."""
-        context, start = self._context, f"{_START_PREFIX}{self._number}"
+        context, start = self._context, start_entry(self._number)
         if name in self._recorded:
             # A first try with acks_late gets its start only now, so that the journal is the same for every task.
             context.step(start, lambda: context.attempt)
@@ -246,12 +253,9 @@ class Tries:
         job = synod.default_client().get(self._context.job_id)
         assert job.journal is not None, "the try's start is recorded"
         entries = {entry.name: entry for entry in job.journal.entries}
-        start = entries[f"{_START_PREFIX}{self._number}"]
-        was_retried_by_hand = job.retried_at is not None and job.retried_at > start.started_at
-        # A supervisor reports this error type if the task's process has ended or was stopped before the try began.
-        has_not_begun = any(it.attempt == start.attempt and it.error_type == "notStarted" for it in job.attempts)
+        start = entries[start_entry(self._number)]
         redelivered = replace(self._message, is_redelivered=True)
-        if was_retried_by_hand or has_not_begun:
+        if has_to_run_again(job, start):
             # If this attempt is outdated, `_publish` would submit a new job, and the task would run twice.
             self._next_message = redelivered
             return None
@@ -275,7 +279,7 @@ class Tries:
     def _record_end_of_try(self, next_message: TaskMessage) -> None:
         """A retry is durable when `retry` returns, as on a broker. The step's own write then only repeats this one."""
         if self._began_at is not None:
-            name, duration_ms = f"try {self._number}", round((time.monotonic() - self._began_at) * 1000)
+            name, duration_ms = try_entry(self._number), round((time.monotonic() - self._began_at) * 1000)
             value = json.dumps(self._changes_to(next_message))
             self._store.write(StepWrite(name, duration_ms, value, tries=1)).result()
             # A crash no longer fails this try.
@@ -316,8 +320,7 @@ class Tries:
             return False
 
     def _changes_to(self, message: TaskMessage) -> str:
-        headers = {name: value for name, value in message.headers.items() if value != self._message.headers.get(name)}
-        return str(json.dumps({"headers": headers, "is_redelivered": message.is_redelivered}))
+        return changes_between(self._message, message)
 
 
 def _delay_of(message: TaskMessage) -> timedelta:
