@@ -4,9 +4,9 @@ import { countWaitingParents, waitingParents } from '../flows/parents.js';
 import { chunksOf, collect, mapInParallel, rangeOf } from '../lists.js';
 import { handlerOf } from '../names.js';
 import { readQueue, type Scope } from '../scope.js';
-import { findJob, readId } from './find.js';
+import { readId } from './find.js';
 import { stateOf } from './json.js';
-import { readJson } from './read.js';
+import { findJson, readJson } from './read.js';
 import { negated } from './spec.js';
 
 const PAGE_SIZE = 1_000;
@@ -104,8 +104,7 @@ export function listMethods(scope: Scope) {
     async getJobData(id) {
       const listed = justListed.get(id);
       justListed.delete(id);
-      const job = listed ?? (await findJob(scope, id));
-      return job && readJson(scope, job);
+      return listed ? readJson(scope, listed) : findJson(scope, id);
     },
 
     async getCounts(types, dueByMs) {

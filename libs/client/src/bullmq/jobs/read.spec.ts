@@ -1,8 +1,9 @@
 import { clientError } from '../../errors.js';
 import type { Job } from '../../index.js';
 import type { Scope } from '../scope.js';
+import { ActiveJobs } from '../worker/active-job.js';
 import { readEnvelope, readId } from './find.js';
-import { readJson } from './read.js';
+import { findJson, readJson } from './read.js';
 
 it('a job whose stored values have expired is shown without them, with a warning', async () => {
   const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
@@ -21,4 +22,20 @@ it('a job whose stored values have expired is shown without them, with a warning
   // A change must never write the replacement back.
   await expect(readEnvelope(scope, job)).rejects.toThrow('expired');
   emitWarning.mockRestore();
+});
+
+it('a job that completes while its progress is read is shown with its return value', async () => {
+  const jobId = 'j0000000000000001';
+  const payload = Buffer.from(JSON.stringify({ name: 'bill', data: {}, opts: {} }));
+  const spec = { handler: { handler: 'bullmq:mail', payload } };
+  let record: object = { jobId, spec, state: 'running', attempts: [{ state: 'running' }] };
+  const client = {
+    get: async () => record,
+    async *progress() {
+      record = { jobId, spec, state: 'succeeded', attempts: [{ state: 'succeeded', result: Buffer.from('"sent"') }] };
+      yield { value: 100 };
+    },
+  };
+  const scope = { client, queue: 'mail', activeJobs: new ActiveJobs() } as unknown as Scope;
+  expect(await findJson(scope, jobId)).toMatchObject({ returnvalue: '"sent"' });
 });

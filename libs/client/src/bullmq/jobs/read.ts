@@ -22,6 +22,18 @@ export async function readJson(scope: Scope, job: Job): Promise<JobJson> {
   return json;
 }
 
+/**
+ * Describes the job with this id as it is when the read ends. An active job may end while its worker is asked for the
+ * progress, and a program that then calls `getState` would see a completed job without its return value.
+ */
+export async function findJson(scope: Scope, id: string): Promise<JobJson | undefined> {
+  const job = await findJob(scope, id);
+  const json = job && (await readJson(scope, job));
+  if (stateOf(job) !== 'active' || scope.activeJobs.find(scope.queue, id)) return json;
+  const latest = await findJob(scope, id);
+  return stateOf(latest) === 'active' ? json : latest && readJson(scope, latest);
+}
+
 /** Returns the return value of a completed job, as JSON text. */
 export async function readResult(
   { client }: Scope,
