@@ -54,6 +54,7 @@ module.exports = {
     // are enough.
     '^@preact/signals$': '@preact/signals-core',
     '^@synod/e2e$': join(__dirname, 'e2e/src/index.ts'),
+    '^@synod/client/bullmq/move$': join(__dirname, 'libs/client/src/bullmq-move.ts'),
     '^@synod/([^/]+)/([^/]+)$': join(__dirname, 'libs/$1/src/$2.ts'),
     '^@synod/([^/]+)$': [join(__dirname, 'libs/$1/src/index.ts'), join(__dirname, 'apps/$1/src/index.ts')],
   },

@@ -22,7 +22,7 @@ const staging = join(packages, '.staging-client');
 const target = join(staging, 'package');
 const ENTRIES = ['index', 'testing'];
 /** The entry points that need another package, with that package's name. */
-const INTEGRATIONS = { opentelemetry: '@opentelemetry/api', bullmq: 'bullmq' };
+const INTEGRATIONS = { opentelemetry: '@opentelemetry/api', bullmq: 'bullmq', 'bullmq-move': 'bullmq' };
 const CLUSTER_RULES = "export { clusterRules } from './testing/cluster-rules.ts';";
 
 rmSync(staging, { recursive: true, force: true });
@@ -33,6 +33,7 @@ try {
   checkBundlable();
   await buildPreload(join(source, 'src/bullmq/preload'), join(target, 'bullmq'));
   bundleTypes();
+  await buildMoveCommand();
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
   writeFileSync(join(target, 'THIRD_PARTY_LICENSES.txt'), licencesOf(metafile));
   writeFileSync(
@@ -74,10 +75,12 @@ function manifest() {
     engines: { node: engines.node ?? readJson(join(ROOT, 'package.json')).engines.node },
     main: './index.cjs',
     types: './index.d.ts',
+    bin: { 'synod-move': './synod-move.cjs' },
     exports: {
       '.': entry('index'),
       './testing': entry('testing'),
       './opentelemetry': entry('opentelemetry'),
+      './bullmq/move': entry('bullmq-move'),
       './bullmq': entry('bullmq'),
       './bullmq/register': { types: './bullmq/register.d.ts', default: './bullmq/register.js' },
       './package.json': './package.json',
@@ -182,6 +185,27 @@ async function buildIntegration(name, peer) {
   }
 }
 
+/** Builds the command `synod-move`, which calls the entry point `bullmq/move`. */
+async function buildMoveCommand() {
+  const moveEntryPoint = {
+    name: 'move-entry-point',
+    setup(build) {
+      build.onResolve({ filter: /\/bullmq-move\.js$/ }, () => ({ path: './bullmq-move.cjs', external: true }));
+    },
+  };
+  await build({
+    entryPoints: [join(source, 'src/bullmq/move/command.ts')],
+    outfile: join(target, 'synod-move.cjs'),
+    absWorkingDir: ROOT,
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    banner: { js: '#!/usr/bin/env node' },
+    plugins: [moveEntryPoint],
+    logLevel: 'warning',
+  });
+}
+
 /** Fails if the package's code has anything that a user's bundler would misread, such as a dependency's UMD wrapper. */
 function checkBundlable() {
   for (const file of readdirSync(target)) {
@@ -273,11 +297,13 @@ function bundleTypes() {
   // class, TypeScript would treat the two as incompatible types.
   for (const name of ['testing', ...Object.keys(INTEGRATIONS)]) {
     const declarations = readFileSync(join(emitted, `client/src/${name}.d.ts`), 'utf8');
-    for (const [end, index] of [
-      ['ts', './index.js'],
-      ['cts', './index.cjs'],
-    ])
-      writeFileSync(join(target, `${name}.d.${end}`), declarations.replace(/ from '\..*'/g, ` from '${index}'`));
+    for (const [end, codeEnd] of [
+      ['ts', 'js'],
+      ['cts', 'cjs'],
+    ]) {
+      const entryPointOf = (_import, file) => ` from './${file in INTEGRATIONS ? file : 'index'}.${codeEnd}'`;
+      writeFileSync(join(target, `${name}.d.${end}`), declarations.replace(/ from '\.+\/(.*)\.js'/g, entryPointOf));
+    }
   }
 }
 

@@ -26,10 +26,12 @@ const ARCHIVES = [archive('client'), archive('cli')];
 const CONSUMER = `
 import { defineHandler, isFinal, SynodClient, SynodClientError, SynodWorker, typedHandler, type Job, type PayloadSchema } from '@synod/client';
 import { useSynod } from '@synod/client/bullmq';
+import { moveJobs, type MovedQueue } from '@synod/client/bullmq/move';
 import { traceAttempts, traceSubmissions } from '@synod/client/opentelemetry';
 import { TestClient } from '@synod/client/testing';
 
 export const client = new SynodClient({ addresses: ['127.0.0.1:7401'], deadlineMs: 1_000 });
+export const moved: Promise<MovedQueue[]> = moveJobs({ from: 'redis://cache', queues: ['mail'], synod: { prefix: 'shop' } });
 export async function use(schema: PayloadSchema<{ readonly id: number }>): Promise<number> {
   const job: Job = await client.wait((await client.submit({ exec: { command: 'true' }, priority: 3 })).jobId);
   for await (const chunk of client.logs(job.jobId)) process.stdout.write(chunk.data);

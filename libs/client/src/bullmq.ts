@@ -1,13 +1,11 @@
 // The package builds this entry point apart from the rest, because only it needs `bullmq`. So this file and the folder
 // `bullmq` may import the client only through `index.js`.
 import * as installedBullmq from 'bullmq';
-import { CLIENT_OPTION_NAMES } from './arguments/client-rules.js';
-import { settingsOf } from './arguments/settings.js';
 import { createBackend } from './bullmq/backend.js';
 import { Connection } from './bullmq/connection.js';
 import { withEnvironment } from './bullmq/environment.js';
 import { warn } from './bullmq/errors.js';
-import { checkNamespace } from './bullmq/names.js';
+import { checkOptions } from './bullmq/options.js';
 import { processState } from './bullmq/process-state.js';
 import { redirect } from './bullmq/redirect.js';
 import type { LimitKeyFunction, SynodClientOptions } from './index.js';
@@ -51,37 +49,13 @@ export interface UseSynodOptions extends SynodClientOptions {
   readonly bullmq?: object | undefined;
 }
 
-const OPTION_NAMES = [
-  ...CLIENT_OPTION_NAMES,
-  'workerToken',
-  'workerIdentityTokenFile',
-  'prefetch',
-  'limitKey',
-  'prefix',
-  'sharedQueues',
-  'bullmq',
-];
-
 /**
  * Makes every `Queue`, `Worker`, `QueueEvents` and `FlowProducer` that this process creates from now on use Synod instead
  * of Redis. Nothing connects to their `connection`. Needs BullMQ 6. The variables `SYNOD_BULLMQ_…` give the options
  * that are left out.
  */
 export function useSynod(given: UseSynodOptions = {}): void {
-  const { bullmq = installedBullmq, ...options } = settingsOf(given, 'options', OPTION_NAMES);
-  const library = bullmq as typeof installedBullmq;
-  if (typeof library.setDefaultBackendFactory !== 'function') {
-    throw new TypeError('useSynod() needs BullMQ 6, which has pluggable backends: upgrade the package bullmq');
-  }
-  if (options.limitKey !== undefined && typeof options.limitKey !== 'function') {
-    throw new TypeError('The option limitKey of useSynod() must be a function, such as ({ data }) => data.orgId');
-  }
-  for (const name of ['sharedQueues', 'inheritLimitKey'] as const) {
-    if (options[name] !== undefined && typeof options[name] !== 'boolean') {
-      throw new TypeError(`The option ${name} of useSynod() must be true or false`);
-    }
-  }
-  if (options.prefix !== undefined) checkNamespace(options.prefix, 'The option prefix of useSynod()');
+  const { library, options } = checkOptions(given, installedBullmq);
   const connection = new Connection(withEnvironment(options));
   redirect(library, (name, settings, role) => createBackend(connection, name, settings, role));
   const state = processState();

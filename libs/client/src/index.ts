@@ -314,4 +314,5 @@ export { limitKeyText } from './limit-keys/key-text.js';
 /** @internal */
 export { runInAdaptedJob, runOutsideAttempts } from './worker/core/attempt-scope.js';
 export type { LimitKeyFunction, LimitKeyJob } from './bullmq-types.js';
+export type { MovedQueue, MoveProgress, StayedJob, StayReason } from './bullmq-types.js';
 export type { AsJson } from './values/as-json.js';

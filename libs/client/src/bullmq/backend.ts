@@ -17,7 +17,7 @@ import { settingsMethods } from './queue-settings.js';
 import { MISSING_CLIENT } from './redis/client.js';
 import { REDIS_KEYS } from './redis/keys.js';
 import { locationOf, type RedisLocation } from './redis/locations.js';
-import { checkNewestJob, checkSeparation, databaseToCheck } from './redis/separation.js';
+import { checkNewestJob, checkSeparation } from './redis/separation.js';
 import { checkSettings, refusedMethods } from './refusals.js';
 import { schedulerMethods } from './schedulers/methods.js';
 import { readQueue, type Scope } from './scope.js';
@@ -86,19 +86,7 @@ export class SynodBackend extends EventEmitter {
     this.#location = locationOf(options.connection);
     // A `FlowProducer` has no queue of its own, so each job of a flow is checked instead.
     if (name) this.#checkSeparation(name, options.prefix);
-    const { prefix = DEFAULT_PREFIX } = options;
-    const { prefix: namespace, sharedQueues } = connection.options;
-    // A queue without any prefix is accepted only with database 0, but the jobs of a flow can have any prefix.
-    const skipsDatabase = sharedQueues || (name && prefix === DEFAULT_PREFIX && namespace === undefined);
-    this.#scope = {
-      client: connection.acquire(),
-      queue: queueNameOf(name, prefix, namespace),
-      namespace,
-      db: skipsDatabase ? undefined : databaseToCheck(this.#location, prefix),
-      activeJobs: connection.activeJobs,
-      limitKey: connection.options.limitKey,
-      inheritLimitKey: connection.options.inheritLimitKey,
-    };
+    this.#scope = connection.scopeOf(connection.acquire(), name, options.prefix ?? DEFAULT_PREFIX, this.#location);
     const report = (error: unknown) => void (this.closing ?? this.emit('error', error));
     if (role?.withBlockingConnection) this.intake = new Intake(this.#scope, connection.options, options, report);
     if (role?.blocking) this.feed = new EventFeed(this.#scope, options.lastEventId, report);

@@ -1,4 +1,8 @@
 import { SynodClient, type LimitKeyFunction, type SynodClientOptions } from '../index.js';
+import { DEFAULT_PREFIX, queueNameOf } from './names.js';
+import type { RedisLocation } from './redis/locations.js';
+import { databaseToCheck } from './redis/separation.js';
+import type { Scope } from './scope.js';
 import { ActiveJobs } from './worker/active-job.js';
 
 export interface ConnectionOptions extends SynodClientOptions {
@@ -22,6 +26,22 @@ export class Connection {
     this.client ??= new SynodClient(clientOptionsOf(this.options), { isAdapter: true });
     this.users += 1;
     return this.client;
+  }
+
+  /** Describes the queue that BullMQ knows by this name, prefix and Redis. A `FlowProducer` has the empty name. */
+  scopeOf(client: SynodClient, name: string, prefix: string, location: RedisLocation | undefined): Scope {
+    const { prefix: namespace, sharedQueues, limitKey, inheritLimitKey } = this.options;
+    // A queue without any prefix is accepted only with database 0, but the jobs of a flow can have any prefix.
+    const skipsDatabase = sharedQueues || (name && prefix === DEFAULT_PREFIX && namespace === undefined);
+    return {
+      client,
+      queue: queueNameOf(name, prefix, namespace),
+      namespace,
+      db: skipsDatabase ? undefined : databaseToCheck(location, prefix),
+      activeJobs: this.activeJobs,
+      limitKey,
+      inheritLimitKey,
+    };
   }
 
   release(): void {

@@ -65,7 +65,7 @@ function notedCounters({ attempts }: Job): Earlier | undefined {
 }
 
 /** Derives the counters of the attempts that the record has dropped from the cluster's own, for a job without a note. */
-function droppedCounters(job: Job, { madeResetAt = 0, startedResetAt = 0 }: Envelope): Earlier {
+function droppedCounters(job: Job, { madeResetAt = 0, startedResetAt = 0, fromRedis }: Envelope): Earlier {
   const { attempts, failedAttempts, lostAttempts, retriedAtMs } = job;
   const attempt = attempts[0]?.attempt ?? 1;
   const dropped = attempt - 1;
@@ -73,10 +73,12 @@ function droppedCounters(job: Job, { madeResetAt = 0, startedResetAt = 0 }: Enve
   const isUnknown = retriedAtMs !== undefined && dropped > madeResetAt;
   if (isUnknown)
     warn('A retried job has more attempts than Synod keeps, so its attemptsMade counts all the dropped ones as made.');
+  const madeOnRedis = madeResetAt === 0 ? (fromRedis?.attemptsMade ?? 0) : 0;
+  const startedOnRedis = startedResetAt === 0 ? (fromRedis?.attemptsStarted ?? 0) : 0;
   return {
     attempt,
-    made: isUnknown ? dropped - madeResetAt : Math.max(0, failedAttempts - kept('failed')),
-    started: dropped - startedResetAt,
-    stalled: Math.max(0, lostAttempts - kept('lost')),
+    made: madeOnRedis + (isUnknown ? dropped - madeResetAt : Math.max(0, failedAttempts - kept('failed'))),
+    started: startedOnRedis + dropped - startedResetAt,
+    stalled: (fromRedis?.stalledCounter ?? 0) + Math.max(0, lostAttempts - kept('lost')),
   };
 }

@@ -7,13 +7,14 @@ import { inTurn } from '../in-turn.js';
 import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
+import type { Envelope } from './envelope.js';
 import { findJob, readEnvelope, readId } from './find.js';
 import { isPrefetched, stateOf } from './json.js';
 import { answerOf, type Addition } from './submit.js';
 import { findThrottling, isThrottling, readTtl, submitThrottled } from './throttle.js';
 
 /** The longest lifetime of an idempotency key. */
-const MAX_TTL_MS = 7 * 86_400_000;
+export const MAX_TTL_MS = 7 * 86_400_000;
 
 export function deduplicationOf(scope: Scope, job: Addition, options: DeduplicationOptions, delayMs = 0): Addition {
   const { id, ttl = 0, extend, replace, reschedule, keepLastIfActive } = options;
@@ -119,11 +120,16 @@ async function hasStarted({ client }: Scope, job: Job): Promise<boolean> {
   }
 }
 
-/** Whether a job that can be replaced has had its id for its whole `ttl`. With `extend`, each replacement renews it. */
+/** Whether a job that can be replaced has had its id for its whole `ttl`. */
 async function hasOutlivedTtl(scope: Scope, holder: Job, nowMs = Date.now()): Promise<boolean> {
-  const { opts, timestamp = 0 } = await readEnvelope(scope, holder);
+  return ttlEndOf(holder, await readEnvelope(scope, holder)) <= nowMs;
+}
+
+/** Returns when a job that can be replaced loses its id, or `Infinity`. With `extend`, each replacement renews the `ttl`. */
+export function ttlEndOf(holder: Job, { opts, timestamp = 0, fromRedis }: Envelope): number {
   const { ttl = 0, extend, keepLastIfActive } = opts.deduplication ?? {};
-  return ttl > 0 && !keepLastIfActive && (extend ? timestamp : holder.submittedAtMs) + ttl <= nowMs;
+  if (!(ttl > 0) || keepLastIfActive) return Infinity;
+  return fromRedis?.ttlEndMs ?? (extend ? timestamp : holder.submittedAtMs) + ttl;
 }
 
 /** Does nothing if the job has ended meanwhile, which has freed its key too. */

@@ -1,4 +1,4 @@
-import type { JobJson, JobSchedulerJobOptions } from 'bullmq';
+import type { JobJson, JobProgress, JobSchedulerJobOptions } from 'bullmq';
 import type { JobSpec, SynodClient, ValueOwner } from '../../index.js';
 import { collect } from '../lists.js';
 
@@ -21,6 +21,26 @@ export interface Envelope {
   readonly changedDelay?: { readonly delayMs: number; readonly attempts: number };
   /** The log rows that were written from outside the job's processor. */
   readonly lateRows?: readonly RowLine[];
+  readonly fromRedis?: FromRedis;
+}
+
+/** What a job had on Redis before it was moved to Synod. Its counters and stacks go on from there. */
+export interface FromRedis {
+  /** A generated id is not in `opts`, because programs reuse a job's options, and BullMQ refuses a number as `jobId`. */
+  readonly id: string;
+  /** The value of the queue's id counter. A move back to an empty Redis restores it. */
+  readonly lastGeneratedId: number;
+  readonly attemptsMade: number;
+  readonly attemptsStarted: number;
+  readonly stalledCounter: number;
+  readonly progress: JobProgress;
+  readonly stacktrace: readonly string[];
+  readonly failedReason?: string | undefined;
+  /** Set if the next worker must fail the job without running it, as after too many stalls. */
+  readonly deferredFailure?: string | undefined;
+  readonly processedOn?: number | undefined;
+  /** When the `ttl` of the job's deduplication id ends. */
+  readonly ttlEndMs?: number | undefined;
 }
 
 /** A row of a job's log, and the attempt in or after which it was written. That is 0 before the first attempt. */

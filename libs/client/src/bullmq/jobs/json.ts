@@ -7,8 +7,8 @@ import { warnOfDroppedStacks } from './failures.js';
 import { requestedDelayMs } from './log-lines.js';
 import { negated } from './spec.js';
 
-export function idOf({ opts }: Envelope, jobId: string): string {
-  return opts.jobId || jobId;
+export function idOf({ opts, fromRedis }: Envelope, jobId: string): string {
+  return fromRedis?.id ?? (opts.jobId || jobId);
 }
 
 /** Whether the job is shown as waiting although a worker holds it. That worker may have started it a moment ago. */
@@ -36,7 +36,7 @@ export function stateOf(job: Job | undefined): JobState | 'unknown' {
 
 /** Describes a job without its attempts. `nominalMs` is the time for which a scheduler has added the job. */
 export function newJobJson(envelope: Envelope, jobId: string, priority?: number, nominalMs?: number): JobJson {
-  const { name, data, opts, timestamp, repeatJobKey } = envelope;
+  const { name, data, opts, timestamp, repeatJobKey, fromRedis } = envelope;
   const json: JobJson = {
     id: idOf(envelope, jobId),
     name,
@@ -45,13 +45,15 @@ export function newJobJson(envelope: Envelope, jobId: string, priority?: number,
     timestamp: timestamp ?? nominalMs ?? 0,
     delay: 0,
     priority: negated(priority),
-    progress: 0,
-    attemptsMade: 0,
-    attemptsStarted: 0,
-    stalledCounter: 0,
-    failedReason: '',
+    progress: fromRedis?.progress ?? 0,
+    attemptsMade: fromRedis?.attemptsMade ?? 0,
+    attemptsStarted: fromRedis?.attemptsStarted ?? 0,
+    stalledCounter: fromRedis?.stalledCounter ?? 0,
+    failedReason: fromRedis?.failedReason ?? '',
     returnvalue: 'null',
   };
+  if (fromRedis) json.stacktrace = JSON.stringify(fromRedis.stacktrace);
+  if (fromRedis?.deferredFailure) json.deferredFailure = fromRedis.deferredFailure;
   if (repeatJobKey) json.repeatJobKey = repeatJobKey;
   if (opts.parent) {
     json.parentKey = `${opts.parent.queue}:${opts.parent.id}`;
@@ -76,14 +78,17 @@ export function jobJson(record: Job, envelope: Envelope): JobJson {
   const failure = job.state === 'failed' ? attempts.at(-1) : sinceRetry.findLast(({ state }) => state === 'failed');
   const counters = countersOf(job, envelope);
   warnOfDroppedStacks(job, counters.attemptsMade - (job.state === 'succeeded' ? 1 : 0), envelope.opts.stackTraceLimit);
-  return Object.assign(newJobJson(envelope, job.jobId, job.spec.priority, job.nominalMs), {
+  const json = newJobJson(envelope, job.jobId, job.spec.priority, job.nominalMs);
+  const beforeMove = job.retriedAtMs === undefined ? envelope.fromRedis : undefined;
+  if (json.deferredFailure && (!beforeMove || job.finishedAtMs !== undefined)) delete json.deferredFailure;
+  return Object.assign(json, {
     delay: delayOf(job, envelope),
-    progress: JSON.parse(progress ?? '0') as JobProgress,
+    progress: progress === undefined ? json.progress : (JSON.parse(progress) as JobProgress),
     ...counters,
-    processedOn: last?.startedAtMs ?? last?.assignedAtMs,
+    processedOn: last?.startedAtMs ?? last?.assignedAtMs ?? beforeMove?.processedOn,
     processedBy: last && workerNameOf(last.workerId),
     finishedOn: job.finishedAtMs,
-    failedReason: failure?.message ?? '',
+    failedReason: failure?.message ?? beforeMove?.failedReason ?? '',
     stacktrace: JSON.stringify(stacksOf(job, envelope)),
     returnvalue: (job.state === 'succeeded' && textOf(attempts.at(-1)?.result)) || 'null',
   });
@@ -106,7 +111,7 @@ function delayOf({ state, attempts, waitsUntilMs, parent }: Job, { opts, timesta
   return waitsUntilMs && timestamp && !parent ? waitsUntilMs - timestamp : (opts.delay ?? 0);
 }
 
-function stacksOf({ attempts }: Job, { opts: { stackTraceLimit = Infinity } }: Envelope): string[] {
+function stacksOf({ attempts }: Job, { opts: { stackTraceLimit = Infinity }, fromRedis }: Envelope): string[] {
   const stacks = attempts.map(({ stderrTail }) => textOf(stderrTail).trimEnd()).filter((stack) => stack !== '');
-  return stackTraceLimit === 0 ? [] : stacks.slice(-stackTraceLimit);
+  return stackTraceLimit === 0 ? [] : [...(fromRedis?.stacktrace ?? []), ...stacks].slice(-stackTraceLimit);
 }

@@ -9,7 +9,7 @@ import type { Scope } from '../scope.js';
 import { newestWithKey } from './find.js';
 import type { Addition } from './submit.js';
 
-const TTL_LABEL = 'bullmq.ttl';
+export const TTL_LABEL = 'bullmq.ttl';
 /** Each job names the mark that it follows, so that one read of the id's newest job finds that mark too. */
 const MARK_LABEL = 'bullmq.ttl-end';
 /** No worker has this handler. */
@@ -89,8 +89,14 @@ export async function submitThrottled(
 }
 
 /** Whether the job was added with a deduplication `ttl` that has not passed. */
-export function isThrottling({ spec, submittedAtMs }: Job): boolean {
-  return submittedAtMs + Number(spec.labels?.[TTL_LABEL]) > Date.now();
+export function isThrottling(job: Job): boolean {
+  return throttleEndOf(job) > Date.now();
+}
+
+/** Returns when the job's deduplication `ttl` ends, or 0 if the job was added without one. */
+export function throttleEndOf({ spec, submittedAtMs }: Job): number {
+  const ttlMs = spec.labels?.[TTL_LABEL];
+  return ttlMs === undefined ? 0 : submittedAtMs + Number(ttlMs);
 }
 
 export async function findThrottling(scope: Scope, id: string): Promise<Job | undefined> {

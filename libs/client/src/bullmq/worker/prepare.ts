@@ -53,8 +53,8 @@ export async function prepareJob(
     ? jobJson(record, envelope)
     : newJobJson(envelope, context.jobId, context.priority, context.nominalMs);
   if (!record) {
-    json.attemptsMade = context.failures ?? 0;
-    json.attemptsStarted = context.attempt;
+    json.attemptsMade += context.failures ?? 0;
+    json.attemptsStarted += context.attempt;
   }
   json.processedOn = Date.now();
   if (name) json.processedBy = name;
