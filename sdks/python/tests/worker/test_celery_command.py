@@ -234,7 +234,7 @@ def test_a_sitecustomize_that_leaves_pythonpath_runs_in_each_process_even_after_
     assert project.call("interpreter") == expected | {"key": "restarted"}
 
 
-# Like the commands of Nautobot and other packaged applications, this one is the only place that sets up the application.
+# As in Nautobot and other packaged applications, only this command sets up the application.
 WRAPPER = """
 import sys
 from celery import Celery
