@@ -1089,10 +1089,11 @@ describe('BullMQ on a cluster that requires tokens', () => {
     const guide = readFileSync(join(ROOT, 'docs/using/from-bullmq.md'), 'utf8');
     for (const [, file = '', code = ''] of guide.matchAll(/```js file=(\S+)\n(.*?)```/gs))
       writeFileSync(join(cwd, file), code);
-    const run = (runtime = process.execPath) => runToEnd(runtime, ['mail.mjs'], { cwd, env });
+    const run = (runtime = process.execPath, program = 'mail.mjs') =>
+      runToEnd(runtime, ['--import', './synod.mjs', program], { cwd, env });
     expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
     expect(await run(installBun())).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
-    expect(await runToEnd(process.execPath, ['probe.mjs'], { cwd, env })).toMatchObject({ status: 0, stderr: '' });
+    expect(await run(process.execPath, 'probe.mjs')).toMatchObject({ status: 0, stderr: '' });
     writeFileSync(join(cwd, 'synod.cjs'), "require('@synod/client/bullmq').useSynod();");
     writeFileSync(join(cwd, 'synod.mjs'), "import './synod.cjs';");
     expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
