@@ -31,6 +31,10 @@ export const WORKERS = [
         count(PREFETCH, 'MAX_WITH_PREFETCH_FEATURE'),
       ],
       [
+        "BullMQ's jobs in one batch of a [move](bullmq.md#interrupted-moves)",
+        count('libs/client/src/bullmq/move/queue-move.ts', 'MAX_BATCH_JOBS'),
+      ],
+      [
         'Message of a worker. A larger message ends the session.',
         bytes('libs/rpc/src/limits.ts', 'MAX_MESSAGE_BYTES'),
         ' and ',
