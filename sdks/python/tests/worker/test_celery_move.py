@@ -247,8 +247,8 @@ def test_what_cant_move_in_stays_with_its_reason_and_blocks_nothing(project: Pro
         register("own", json.dumps, json.loads, "application/x-own")
         echo.apply_async(task_id="not accepted", serializer="own")
         echo.apply_async(task_id="after")
-        app.amqp.create_task_message = app.amqp.as_task_v1
-        echo.apply_async(task_id="protocol 1")
+        old = app.amqp.as_task_v1("protocol 1", "echo")
+        app.amqp.Producer(app.connection()).publish(old.body, routing_key="celery", **old.properties)
         """,
     )
     stored = project.redis.lrange("celery", 0, -1)
@@ -272,6 +272,13 @@ def test_what_cant_move_in_stays_with_its_reason_and_blocks_nothing(project: Pro
         it for it in stored if b'"before"' not in it and b'"after"' not in it
     ]
     assert "1 task moved" in project.move(*IN, "-Q", "celery", status=3)
+
+
+def test_a_queue_with_a_cap_takes_the_oldest_tasks_that_fit(project: Project) -> None:
+    ids = send_numbered(project, project.redis_url, range(20))
+    project.client.queues.set(f"{project.prefix}.celery", max_unfinished=7)
+    assert "7 tasks moved, and 13 stayed" in project.move(*IN, status=3)
+    assert (project.ids_on_synod(), project.ids_on_redis()) == (ids[:7], ids[7:])
 
 
 def test_paused_tasks_move_out_only_on_request_and_jobs_without_a_message_never(project: Project) -> None:
