@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { JobFilter } from '@synod/client';
 import { useSynod, type UseSynodOptions } from '@synod/client/bullmq';
@@ -423,11 +423,58 @@ export function testMove(suite: Suite): void {
       );
     });
 
+    test('a move without a prefix is refused if a worker or a job shows that an application has one', async () => {
+      const unprefixed = { synod: { ...synod, prefix: undefined } };
+      const database0 = url.replace(/2$/, '0');
+      await suite.open(new Queue(name, { connection: { url: database0 } }, createRedisBackend)).add('job', {});
+      const refusal = { ...REFUSED, message: expect.stringContaining(`shop.${name}`) as unknown };
+      expect(await moveFrom('redis', { ...unprefixed, dryRun: true }, database0)).toMatchObject({ moved: 1 });
+      const worker = work('synod', async () => undefined);
+      await until('the worker', async () => (await queues.synod.getWorkersCount()) === 1 || undefined);
+      await expect(moveFrom('redis', unprefixed, database0)).rejects.toMatchObject(refusal);
+      await worker.close();
+      await addOn('synod', 'job');
+      await expect(moveFrom('redis', unprefixed, database0)).rejects.toMatchObject(refusal);
+      const stated = { synod: { ...unprefixed.synod, sharedQueues: true } };
+      expect(await moveFrom('redis', stated, database0)).toMatchObject({ moved: 1, synodQueue: name });
+    });
+
+    test("a token that can't cancel jobs copies none to Redis", async () => {
+      await addOn('synod', 'job');
+      const { token } = await client().access.createToken({ role: 'reader' });
+      const reader = { synod: { ...synod, token } };
+      expect(await moveFrom('synod', { ...reader, dryRun: true })).toMatchObject({ moved: 1 });
+      await expect(moveFrom('synod', reader)).rejects.toMatchObject({ code: 'permissionDenied' });
+      expect(await idsOn('redis')).toEqual([]);
+    });
+
+    test('the command warns that a move is unfinished even if its first batch fails', async () => {
+      await addOn('redis', 'job');
+      await addOn('synod', 'first');
+      await client().queues.set(`shop.${name}`, { maxUnfinished: 1 });
+      const stderr = expect.stringMatching(/max-unfinished.*The move is unfinished/s) as unknown;
+      expect(await command(['--from', url, name])).toMatchObject({ status: 1, stderr });
+    });
+
+    test('in a folder of its own, the command says which packages it needs', async () => {
+      const { cwd } = await suite.programs();
+      const folder = mkdtempSync(join(suite.cluster().directory, 'mover-'));
+      cpSync(join(cwd, 'node_modules/@synod'), join(folder, 'node_modules/@synod'), { recursive: true });
+      const args = ['node_modules/@synod/client/synod-move.cjs', '--from', url, name];
+      const env = { NODE_OPTIONS: '--require @synod/client/bullmq/register' };
+      expect(await runToEnd(process.execPath, args, { cwd: folder, env })).toMatchObject({
+        status: 1,
+        stderr: expect.stringMatching(/^synod-move: .*npm install bullmq@6 ioredis.*\n$/) as unknown,
+      });
+    });
+
     test("the command takes the application's variables, explains itself, and never prints the password", async () => {
       const { cwd } = await suite.programs();
       writeFileSync(join(cwd, 'move-keys.cjs'), 'module.exports = ({ data }) => data;');
       const prefixed = suite.open(new Queue(name, { connection: { url }, prefix: '{app}' }, createRedisBackend));
       await prefixed.add('job', 'acme');
+      const application = suite.open(new Queue(name, { connection: { url }, prefix: '{app}' }));
+      const both = `${name} (${application.getBackend().clientName()} in Synod)`;
       const from = ['--from', url, '--prefix', '{app}'];
       const to = ['--to', url, '--prefix', '{app}'];
       const lists = expect.stringContaining(`has these queues: ${name}.`) as unknown;
@@ -449,10 +496,10 @@ export function testMove(suite: Suite): void {
           { status: 1, stderr: expect.stringContaining("Can't use Redis") as unknown },
         ],
         [[...from, url], { status: 2 }],
-        [[...from, '--dry-run', name], { status: 0, stdout: `${name}: 1 would move, 0 would stay\n` }],
+        [[...from, '--dry-run', name], { status: 0, stdout: `${both}: 1 would move, 0 would stay\n` }],
         [
           [...from, name],
-          { status: 0, stdout: `${name}: 1 moved, 0 stayed\n`, stderr: `${name}: 1 of 1\n` },
+          { status: 0, stdout: `${both}: 1 moved, 0 stayed\n`, stderr: `${name}: 0 of 1\n${name}: 1 of 1\n` },
           variables,
         ],
         [[...to, 'misspelt'], { status: 1, stderr: lists }],
@@ -461,7 +508,6 @@ export function testMove(suite: Suite): void {
         expect(finished).toMatchObject(expected);
         expect(finished.stdout + finished.stderr).not.toContain(PASSWORD);
       }
-      const application = suite.open(new Queue(name, { connection: { url }, prefix: '{app}' }));
       expect(await application.getWaiting()).toMatchObject([{ id: '1', data: 'acme' }]);
       expect(
         await client().bulk.count({ queue: application.getBackend().clientName(), limitKey: 'acme' }),

@@ -210,9 +210,10 @@ export function testPreload(suite: Suite): void {
       });
     });
 
-    test('npm, a launcher and a helper do not warn', async () => {
+    test('npm, a launcher of a process or a thread, and a helper do not warn', async () => {
       const fork = (file: string) => `require('node:child_process').fork('${file}');`;
-      write('started.cjs', fork('server.cjs'));
+      write('started.cjs', fork('threads.cjs'));
+      write('threads.cjs', "new (require('node:worker_threads').Worker)('./server.cjs');");
       write('server.cjs', `require('bullmq'); ${fork('helper.cjs')}`);
       write('helper.cjs', "console.log('helped');");
       const env = { ...access, NODE_OPTIONS: `--require ${preload}`, npm_config_update_notifier: 'false' };

@@ -31,7 +31,7 @@ export interface MoveJobsOptions {
   readonly dryRun?: boolean | undefined;
   /** If true, the jobs of a paused queue, named limit or limit key move too, and their queue is paused at the destination. */
   readonly includePaused?: boolean | undefined;
-  /** Is called after each batch of jobs. */
+  /** Is called when a queue's move starts, and after each batch of jobs. */
   readonly onProgress?: ((progress: MoveProgress) => void) | undefined;
 }
 

@@ -36,7 +36,10 @@ export interface StayedJob {
 
 /** What `moveJobs` has done with one queue, or would do in a dry run. */
 export interface MovedQueue {
+  /** The queue's name in BullMQ. */
   readonly queue: string;
+  /** The queue's name in Synod, which has the application's prefix. */
+  readonly synodQueue: string;
   /** How many jobs this call has moved. */
   readonly moved: number;
   readonly stayed: readonly StayedJob[];

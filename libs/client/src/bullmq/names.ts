@@ -38,6 +38,11 @@ export function handlerOf(queue: string): string {
   return `bullmq:${queue}`;
 }
 
+/** Reverses `handlerOf`. Returns undefined for a handler that isn't BullMQ's. */
+export function queueOfHandler(handler: string): string | undefined {
+  return /^bullmq:(.+)$/.exec(handler)?.[1];
+}
+
 /** Returns the unique key for a `jobId` or a deduplication id. */
 export function keyOf(kind: 'id' | 'dedup' | 'throttle', id: string): string {
   const text = String(id);

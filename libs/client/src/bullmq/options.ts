@@ -23,7 +23,7 @@ export function checkOptions(
   const { bullmq = installedBullmq, ...options } = settingsOf(given, 'options', OPTION_NAMES);
   const library = bullmq as typeof Bullmq;
   if (typeof library.setDefaultBackendFactory !== 'function') {
-    throw new TypeError('useSynod() needs BullMQ 6, which has pluggable backends: upgrade the package bullmq');
+    throw new TypeError('Synod needs BullMQ 6, which has pluggable backends: upgrade the package bullmq');
   }
   if (options.limitKey !== undefined && typeof options.limitKey !== 'function') {
     throw new TypeError('The option limitKey of useSynod() must be a function, such as ({ data }) => data.orgId');

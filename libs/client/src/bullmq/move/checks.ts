@@ -1,5 +1,6 @@
 // What the mover refuses.
-import { handlerOf } from '../names.js';
+import { ignoring } from '../errors.js';
+import { handlerOf, queueNameOf, queueOfHandler } from '../names.js';
 import { readQueue, type Scope } from '../scope.js';
 import { readJournal } from './journal.js';
 import type { QueueMove } from './queue-move.js';
@@ -31,6 +32,34 @@ export async function checkJournal({ name, redis, scope }: QueueMove): Promise<v
   );
 }
 
+/**
+ * Refuses a move without an application's prefix if an application with one uses a queue of this name. The prefix may
+ * have been forgotten, and then no worker would get the jobs, or another application's would.
+ */
+export async function checkPrefixIsNotForgotten({ name, scope, settings }: QueueMove): Promise<void> {
+  if (settings.synod.prefix !== undefined || settings.synod.sharedQueues) return;
+  const { client } = scope;
+  const [workers, queues] = await Promise.all([client.workers(), client.queues.list()]);
+  const served = workers.flatMap(({ handlers }) => handlers.flatMap((handler) => queueOfHandler(handler) ?? []));
+  for (const queue of new Set([...served, ...queues.map((each) => each.queue)])) {
+    const [namespace = ''] = queue.split('.');
+    if (queue !== queueNameOf(name, settings.redis.prefix, namespace)) continue;
+    if (!served.includes(queue) && !(await hasJobs({ client, queue }))) continue;
+    throw moveRefusal(
+      `Synod has the queue ${queue}, but this move would use ${scope.queue}, because SYNOD_BULLMQ_PREFIX is not set. ` +
+        "Set it to the application's prefix. If the application has none, set SYNOD_BULLMQ_SHARED_QUEUES=true.",
+    );
+  }
+}
+
+/**
+ * Rejects unless the token may cancel jobs. A move to Redis would otherwise find that out only after it has copied a
+ * batch, which would then be on both sides. The cluster checks the role before it looks for the job.
+ */
+export async function checkTokenMayCancel({ scope }: QueueMove): Promise<void> {
+  await scope.client.cancel('no-such-job').catch(ignoring('notFound'));
+}
+
 /** Refuses while the source has a worker or an active job. A worker could start a job that has just been copied. */
 export function checkSourceIsIdle(move: QueueMove): Promise<void> {
   return move.settings.direction === 'fromRedis' ? checkRedisIsIdle(move) : checkSynodIsIdle(move);
@@ -52,7 +81,8 @@ async function checkSynodIsIdle({ name, scope }: QueueMove): Promise<void> {
   const worker = workers.find(({ state, handlers }) => state !== 'lost' && handlers.includes(handlerOf(scope.queue)));
   if (worker) {
     throw moveRefusal(
-      `The queue "${name}" has workers on Synod, such as ${worker.workerId}. Stop them, and move again.`,
+      `The queue "${name}" has workers on Synod, such as ${worker.workerId}. Stop them, and move again. ` +
+        'A worker that was killed counts until the cluster has declared it lost.',
     );
   }
   if (queue?.running) {

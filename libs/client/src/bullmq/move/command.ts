@@ -1,6 +1,6 @@
 // The package's command `synod-move`.
 import { parseArgs } from 'node:util';
-import { moveJobs, type MoveJobsOptions } from '../../bullmq-move.js';
+import type { MoveJobsOptions } from '../../bullmq-move.js';
 import { checkRedisUrl } from './redis-url.js';
 import { summaryOf } from './summary.js';
 
@@ -22,6 +22,10 @@ Give it the application's variables: SYNOD_ADDRESS, SYNOD_TOKEN, SYNOD_BULLMQ_PR
 and SYNOD_BULLMQ_LIMIT_KEY.
 
 Exit status: 0 if everything has moved, 3 if something has stayed, 1 for a refusal or a failure, 2 for wrong usage.
+`;
+
+const UNFINISHED = `The move is unfinished, and some jobs may be on both sides. None is lost.
+Run the command again before you start a worker at the source, or those jobs may run twice.
 `;
 
 const FLAGS = {
@@ -52,6 +56,18 @@ function printError(error: unknown): void {
   process.stderr.write(`synod-move: ${message.replace(/:\/\/\S*@/g, '://***@')}\n`);
 }
 
+/** Loads the mover, and with it BullMQ. A client that is installed in a folder of its own may have none. */
+async function loadMover() {
+  try {
+    return await import('../../bullmq-move.js');
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw cause;
+    throw new Error('BullMQ is missing. Run "npm install bullmq@6 ioredis" where you installed @synod/client.', {
+      cause,
+    });
+  }
+}
+
 async function run(args: string[]): Promise<number> {
   let options: MoveJobsOptions | undefined;
   try {
@@ -68,6 +84,7 @@ async function run(args: string[]): Promise<number> {
   const { dryRun = false, queues = [] } = options;
   let hasStarted = false;
   try {
+    const { moveJobs } = await loadMover();
     const results = await moveJobs({
       ...options,
       onProgress: ({ queue, moved, stayed, total }) => {
@@ -79,7 +96,7 @@ async function run(args: string[]): Promise<number> {
     return results.some(({ stayed }) => stayed.length > 0) ? STATUS.stayed : STATUS.moved;
   } catch (error) {
     printError(error);
-    if (hasStarted) process.stderr.write('The move is unfinished, but no job is lost. Run it again to finish it.\n');
+    if (hasStarted) process.stderr.write(UNFINISHED);
     const hasListedQueues = queues.length === 0 && (error as { code?: unknown }).code === 'SYNOD_MOVE_REFUSED';
     return hasListedQueues ? STATUS.usage : STATUS.failed;
   }

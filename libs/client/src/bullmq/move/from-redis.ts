@@ -18,10 +18,10 @@ type Outcome = 'done' | 'overtaken' | 'refused';
 
 export async function moveFromRedis(move: QueueMove): Promise<void> {
   const { redis, settings } = move;
+  move.start((await redis.waitingIds()).length);
   for (let pass = 0; pass <= MOVING_PASSES; pass += 1) {
     await finishJournal(move);
     const ids = (await redis.waitingIds()).filter((id) => !move.hasLeft(id));
-    if (pass === 0) move.total = move.moved + ids.length;
     await movePass(move, ids, pass === MOVING_PASSES);
     if (settings.dryRun || ids.length === 0) break;
   }

@@ -2,7 +2,14 @@ import type { MovedQueue, SynodClient } from '../../index.js';
 import { Connection } from '../connection.js';
 import { locationOf } from '../redis/locations.js';
 import { checkSeparation } from '../redis/separation.js';
-import { checkJournal, checkSourceIsIdle, isAtSource, moveRefusal } from './checks.js';
+import {
+  checkJournal,
+  checkPrefixIsNotForgotten,
+  checkSourceIsIdle,
+  checkTokenMayCancel,
+  isAtSource,
+  moveRefusal,
+} from './checks.js';
 import { moveFromRedis } from './from-redis.js';
 import { QueueMove, type MoveSettings } from './queue-move.js';
 import { describeSourceQueues } from './queue-names.js';
@@ -49,4 +56,6 @@ async function checkQueue(move: QueueMove): Promise<void> {
   }
   await checkJournal(move);
   await checkSourceIsIdle(move);
+  if (settings.direction === 'fromRedis') await checkPrefixIsNotForgotten(move);
+  else if (!settings.dryRun) await checkTokenMayCancel(move);
 }

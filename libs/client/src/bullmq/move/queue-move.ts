@@ -20,9 +20,9 @@ export interface MoveSettings {
 
 /** The move of one queue: its two sides, and what has happened to its jobs so far. */
 export class QueueMove {
-  total = 0;
   moved = 0;
-  pausedAtDestination = false;
+  private total = 0;
+  private pausedAtDestination = false;
   private readonly stayed = new Map<string, StayedJob>();
   private readonly schedulers: StayedJob[] = [];
 
@@ -32,6 +32,12 @@ export class QueueMove {
     readonly redis: RedisQueue,
     readonly scope: Scope,
   ) {}
+
+  /** Reports the number of waiting jobs, before the move changes anything. */
+  start(total: number): void {
+    this.total = total;
+    this.reportProgress();
+  }
 
   leave(id: string, reason: StayReason, detail?: string): void {
     this.stayed.set(id, detail === undefined ? { id, reason } : { id, reason, detail });
@@ -61,6 +67,7 @@ export class QueueMove {
 
   result(): MovedQueue {
     const { name, moved, pausedAtDestination } = this;
-    return { queue: name, moved, stayed: [...this.schedulers, ...this.stayed.values()], pausedAtDestination };
+    const stayed = [...this.schedulers, ...this.stayed.values()];
+    return { queue: name, synodQueue: this.scope.queue, moved, stayed, pausedAtDestination };
   }
 }

@@ -3,6 +3,8 @@ import { locationOf } from '../redis/locations.js';
 import { SCRIPTS } from './scripts.js';
 
 const CONNECT_TIMEOUT_MS = 20_000;
+/** With these options of ioredis, a lost connection or a silent server fails the move instead of stalling it. */
+const NO_WAITING = { retryStrategy: () => null, commandTimeout: 30_000 };
 
 /** How to reach an application's queues on Redis. */
 export interface RedisAccess {
@@ -24,15 +26,15 @@ export class RedisQueue {
   static async open({ library, connection: given, prefix }: RedisAccess, name: string): Promise<RedisQueue> {
     const location = locationOf(given);
     if (location?.keyPrefix) throw new TypeError("BullMQ doesn't support keyPrefix. Use the option prefix instead");
-    // Without retries, a lost connection fails the move instead of stalling it.
-    const connection = (typeof given === 'string' ? { url: given, retryStrategy: () => null } : given) as never;
+    const connection = (typeof given === 'string' ? { url: given, ...NO_WAITING } : given) as never;
     const queue = new library.Queue(name, { connection, prefix, skipMetasUpdate: true }, library.createRedisBackend);
     try {
       const client = await connect(queue);
       for (const [script, lua] of Object.entries(SCRIPTS)) client.defineCommand(script, { numberOfKeys: 1, lua });
       return new RedisQueue(queue, client, location?.db);
     } catch (error) {
-      await queue.getBackend().close(true);
+      // Closing throws if BullMQ couldn't even create a client, as when ioredis is missing.
+      await Promise.allSettled([queue.getBackend().close(true)]);
       // eslint-disable-next-line preserve-caught-error -- The error of a refused AUTH command holds the password.
       throw new Error(`Can't use Redis${location ? ` at ${location.server}` : ''}: ${(error as Error).message}`);
     }

@@ -19,7 +19,7 @@ import { finishJournal } from './recover.js';
 export async function moveToRedis(move: QueueMove): Promise<void> {
   const { scope, settings } = move;
   const { waiting = 0, ready = 0 } = (await readQueue(scope)) ?? {};
-  move.total = waiting + ready;
+  move.start(waiting + ready);
   /** Synod's ids of the jobs that stay, so that later passes skip them unread. */
   const stayed = new Set<string>();
   let pass = 0;

@@ -10,8 +10,8 @@ import { processState } from '../process-state.js';
 const START_TIME_MS = 5_000;
 /** Set for the children of a process that has loaded BullMQ. */
 const HELPER_VARIABLE = 'SYNOD_PARENT_HAS_BULLMQ';
-/** These connect to their registry. */
-const PACKAGE_MANAGER = /[\\/](npm|npx|pnpm|pnpx|yarn|corepack)(-cli|-[\d.]+)?(\.[cm]?js)?$/;
+/** Package managers, pm2 and Synod's own commands open connections, but are never the application. */
+const TOOL = /[\\/](npm|npx|pnpm|pnpx|yarn|corepack|pm2|pm2-runtime|synod|synod-move)(-cli|-[\d.]+)?(\.[cm]?js)?$/;
 
 export function excuseChildren(): void {
   process.env[HELPER_VARIABLE] = 'true';
@@ -23,7 +23,7 @@ export function excuseChildren(): void {
  */
 export function warnIfUnused(): void {
   const program = process.argv[1] ?? process.execPath;
-  if (!isMainThread || PACKAGE_MANAGER.test(program)) return;
+  if (!isMainThread || TOOL.test(program)) return;
   let isLauncherOrHelper = process.env[HELPER_VARIABLE] !== undefined;
   let hasConnected = false;
   let isStarting = true;
@@ -36,6 +36,7 @@ export function warnIfUnused(): void {
   }
 
   subscribe('child_process', () => (isLauncherOrHelper = true));
+  process.once('worker', () => (isLauncherOrHelper = true));
   // The channel `net.client.socket` would miss TLS on Node 20.
   const connect = Reflect.get(Socket.prototype, 'connect') as (...args: unknown[]) => Socket;
   Socket.prototype.connect = function (...args: unknown[]) {
