@@ -448,6 +448,13 @@ export function testMove(suite: Suite): void {
       expect(await idsOn('redis')).toEqual([]);
     });
 
+    test('a lost connection fails the move, with an error that names Redis', async () => {
+      await addOn('redis', 'job');
+      const redis = new Redis(url);
+      const onProgress = () => redis.disconnect();
+      await expect(moveFrom('redis', { onProgress }, redis)).rejects.toThrow('Redis has closed the connection');
+    });
+
     test('the command warns that a move is unfinished even if its first batch fails', async () => {
       await addOn('redis', 'job');
       await addOn('synod', 'first');

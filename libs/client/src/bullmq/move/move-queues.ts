@@ -29,6 +29,12 @@ export async function moveQueues(names: readonly string[], settings: MoveSetting
     for (const move of moves) await checkQueue(move);
     for (const move of moves) await (settings.direction === 'fromRedis' ? moveFromRedis(move) : moveToRedis(move));
     return moves.map((move) => move.result());
+  } catch (cause) {
+    // The client's own message is only "Connection is closed."
+    if (moves.some(({ redis }) => redis.client.status === 'end')) {
+      throw new Error('Redis has closed the connection, or has stopped answering.', { cause });
+    }
+    throw cause;
   } finally {
     connection.release();
     await Promise.allSettled(moves.map(({ redis }) => redis.close()));

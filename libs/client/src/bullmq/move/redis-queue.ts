@@ -4,7 +4,7 @@ import { SCRIPTS } from './scripts.js';
 
 const CONNECT_TIMEOUT_MS = 20_000;
 /** With these options of ioredis, a lost connection or a silent server fails the move instead of stalling it. */
-const NO_WAITING = { retryStrategy: () => null, commandTimeout: 30_000 };
+const NO_WAITING = { retryStrategy: () => null, socketTimeout: 30_000 };
 
 /** How to reach an application's queues on Redis. */
 export interface RedisAccess {
@@ -40,8 +40,9 @@ export class RedisQueue {
     }
   }
 
+  /** Doesn't wait for Redis, which may not answer. A client that the caller has given stays open. */
   close(): Promise<void> {
-    return this.queue.close();
+    return this.queue.getBackend().close(true);
   }
 
   run<Reply>(script: keyof typeof SCRIPTS, request: object, ...texts: string[]): Promise<Reply> {

@@ -55,8 +55,8 @@ export function warnIfUnused(): void {
 
 function warn(program: string): void {
   const warning = new Error(
-    `@synod/client/bullmq/register has seen no BullMQ in ${program}. A copy inside a bundle stays on Redis: ` +
-      'leave bullmq out of the bundle, or call useSynod() in it. Ignore this if the program has no queues.',
+    `@synod/client/bullmq/register has seen no BullMQ in ${program}. A copy that a bundle or Jest loads stays on ` +
+      'Redis: leave bullmq out of the bundle, or call useSynod() there. Ignore this if the program has no queues.',
   );
   // `emitWarning` waits for the next tick, which never comes at the exit.
   process.emit('warning', Object.assign(warning, { name: 'SynodWarning', code: 'SYNOD_BULLMQ_NOT_SEEN' }));
