@@ -59,6 +59,7 @@ function printError(error: unknown): void {
 /** Loads the mover, and with it BullMQ. A client that is installed in a folder of its own may have none. */
 async function loadMover() {
   try {
+    // eslint-disable-next-line no-restricted-syntax -- this loads a module, and neither watches nor patches the runtime
     return await import('../../bullmq-move.js');
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw cause;
