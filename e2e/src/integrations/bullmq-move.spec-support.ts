@@ -39,7 +39,7 @@ export function testMove(suite: Suite): void {
 
     const client = () => suite.cluster().client;
     const factoryOf = (side: Side) =>
-      (side === 'redis' ? createRedisBackend : getDefaultBackendFactory()) as typeof createRedisBackend;
+      side === 'redis' ? createRedisBackend : (getDefaultBackendFactory() as typeof createRedisBackend);
     const idsOn = async (side: Side) => (await queues[side].getJobs([...WAITING])).map(({ id = '' }) => id).sort();
     const reasonsOf = ({ stayed }: MovedQueue) => Object.fromEntries(stayed.map(({ id, reason }) => [id, reason]));
     const addOn = (side: Side, jobId: string, opts: JobsOptions = {}) =>
