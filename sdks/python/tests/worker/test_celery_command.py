@@ -7,6 +7,7 @@ import signal
 import socket
 import subprocess
 import sys
+import zipapp
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -236,7 +237,7 @@ def test_a_sitecustomize_that_leaves_pythonpath_runs_in_each_process_even_after_
 
 # As in Nautobot and other packaged applications, only this command sets up the application.
 WRAPPER = """
-import sys
+import pickle, sys
 from celery import Celery
 from celery.bin.celery import celery
 from click import Option
@@ -246,9 +247,12 @@ app.user_options["worker"].add(Option(["--region"]))
 app.user_options["preload"].add(Option(["--profile"]))
 command_line = sys.argv[1:]
 
+class Words(list):
+    pass
+
 @app.task(name="command_line")
 def report():
-    return command_line
+    return pickle.loads(pickle.dumps(Words(command_line)))
 
 sys.argv.remove("tasks")
 """
@@ -256,12 +260,17 @@ sys.argv.remove("tasks")
 
 @pytest.mark.parametrize(
     ("program", "call", "pool"),
-    [("wrapper.py", "celery.main()", "prefork"), ("-m wrapper", "app.start(sys.argv[1:])", "solo")],
+    [
+        ("wrapper.py", "celery.main()", "prefork"),
+        ("-m wrapper", "app.start(sys.argv[1:])", "solo"),
+        ("wrapper.pyz", "celery.main()", "solo"),
+    ],
 )
 def test_a_command_that_sets_up_its_application_and_calls_celery_needs_no_name(
     project: Project, program: str, call: str, pool: str
 ) -> None:
-    project.write({"wrapper.py": WRAPPER + call})
+    project.write({"wrapper.py": WRAPPER + call, "archive/__main__.py": WRAPPER + call})
+    zipapp.create_archive(project.directory / "archive", project.directory / "wrapper.pyz")
     flags = f"-P {pool} -c 1 --region north --profile fast"
     project.start_shop(f"{program} tasks", flags, app="")
     command_line = " ".join(project.call("command_line"))

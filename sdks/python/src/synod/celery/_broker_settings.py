@@ -93,7 +93,7 @@ class BrokerSettings:
 
     @property
     def queue_prefix(self) -> str | None:
-        """Is empty if the application has chosen to have no prefix, and None if it has not chosen."""
+        """The prefix is empty if the application has chosen to have none, and None if it has not chosen."""
         return self.options.get("queue_prefix")
 
 
@@ -123,7 +123,7 @@ def broker_settings(connection: Any) -> BrokerSettings:
 
 
 def check_url_path(settings: BrokerSettings) -> None:
-    """Only a connection that is opened is checked, because `celery report` creates one without the options."""
+    """Runs only when a connection is opened, because `celery report` creates one without the transport options."""
     if settings.url.has_path:
         require_choice_of_prefix(settings, "a database or a virtual host in the broker's URL")
 

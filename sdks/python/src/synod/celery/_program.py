@@ -11,7 +11,6 @@ import sys
 from typing import Any, NoReturn
 
 import click
-from celery.bin.celery import celery as celery_command
 from celery.exceptions import ImproperlyConfigured
 
 import synod_launcher
@@ -24,30 +23,37 @@ _SUBCOMMAND = "synod-worker"
 
 
 class _WorkerReached(BaseException):
-    """It is no `Exception`, so that the program's error handling lets it pass."""
+    """Stops the program. It derives from `BaseException`, so that an `except Exception` lets it pass."""
 
     def __init__(self, app: Any) -> None:
         self.app = app
+        self.main_module = sys.modules["__main__"]
 
 
 def remember_program(directory: str) -> bool:
     """Passes this process's command on to the worker's processes. Returns False if it can't be run again.
 
-    That is so unless the command line itself asks for the worker. A script that starts one among other things could
-    repeat those things.
+    Only a command with `synod-worker` among its arguments is run again. A script that starts a worker by itself may
+    also do things that must not be repeated.
     """
     main = sys.modules["__main__"]
+    script, module = getattr(main, "__file__", ""), main.__spec__.name if main.__spec__ else None
+    if module == "__main__":
+        # Python was given a folder or a zip file.
+        script, module = os.path.dirname(script), None
     arguments = synod_launcher.program_arguments(sys.orig_argv)
-    if _SUBCOMMAND not in arguments or not os.path.exists(getattr(main, "__file__", "")):
+    if _SUBCOMMAND not in arguments or not (module or os.path.exists(script)):
         return False
     arguments[arguments.index(_SUBCOMMAND)] = "worker"
-    module = main.__spec__.name if main.__spec__ else None
-    os.environ[_VARIABLE] = json.dumps([directory, main.__file__, module, arguments])
+    os.environ[_VARIABLE] = json.dumps([directory, script, module, arguments])
     return True
 
 
 def application_of_program() -> Any:
     """Runs the command that `remember_program` has passed on, until it asks Celery for a worker."""
+    # At the top of this file, the import would load modules such as `secrets` while the project's files are hidden.
+    from celery.bin.celery import celery as celery_command
+
     directory, script, module, arguments = json.loads(os.environ.pop(_VARIABLE))
     os.chdir(directory)
     sys.argv[:] = [script, *arguments]
@@ -58,8 +64,10 @@ def application_of_program() -> Any:
         else:
             runpy.run_path(script, run_name="__main__")
     except _WorkerReached as reached:
+        # runpy has put the previous module back, in which pickle would not find the program's classes.
+        sys.modules["__main__"] = reached.main_module
         return reached.app
-    except SystemExit as error:
+    except (SystemExit, click.UsageError) as error:
         raise _no_worker_error(script) from error
     raise _no_worker_error(script)
 
