@@ -171,7 +171,7 @@ function lostFilesLines({ filesNotKept }: Job): [string, string][] {
 
 function expectedErrorLines({ expectedError }: Job): [string, string][] {
   if (!expectedError) return [];
-  return [['note', 'its task expects this error, so no alert or redrive follows']];
+  return [['note', 'this error is expected, so no alert or redrive follows']];
 }
 
 function notCountedLines({ notCounted }: Job): [string, string][] {

@@ -85,7 +85,7 @@ function Details({ job }: { job: Job }) {
         </p>
       )}
       {job.expectedError && (
-        <p class="note idle">Its task expects this error, so it raises no alert and no bulk retry repeats it.</p>
+        <p class="note idle">This error is expected, so it raises no alert and no bulk retry repeats it.</p>
       )}
       <OutdatedNote job={job} />
       {job.notCounted && <p class="note warn">This run doesn’t count for its day: {job.notCounted}.</p>}

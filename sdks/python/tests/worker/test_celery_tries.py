@@ -3,6 +3,7 @@
 SYNOD_TEST_CELERY_TASKS=2000 is the long form of the test with kills.
 """
 
+import json
 import os
 import re
 import shutil
@@ -193,6 +194,8 @@ def test_a_revocation_stops_a_later_task_a_prefetched_one_and_a_retry(project: P
     project.finished_jobs()
     notes = project.notes()
     assert [notes[later], notes[prefetched], notes[retried]] == [["revoked"], ["revoked"], ["ran", "revoked"]]
+    failed = list(project.client.list(queue=project.queue, states=["failed"]))
+    assert {job.spec["unique_key"] for job in failed if job.expected_error} == {later, retried}
     (job,) = project.client.list(queue=project.queue, unique_key=prefetched)
     assert (job.state, job.attempts) == ("cancelled", [])
 
@@ -308,6 +311,25 @@ def test_a_task_that_keeps_retrying_lets_a_waiting_task_go_first(project: Projec
     assert order.index(waiting) <= RETRIES_THAT_KEEP_THEIR_PLACE + 1
     # Once no task waits, the retries stay in their job again.
     assert len(list(project.client.list(unique_key=polling))) <= 2
+
+
+def test_a_task_that_keeps_retrying_stays_in_its_job_while_its_queue_is_at_its_cap(project: Project) -> None:
+    retries = RETRIES_THAT_KEEP_THEIR_PLACE + 1
+    project.client.queues.set(project.queue, max_unfinished=2)
+    polling, _ = project.send("early", retries=retries), project.send("early")
+    project.start_worker(PREFETCH_MULTIPLIER="1")
+    assert [job.state for job in project.finished_jobs()] == ["succeeded"] * 2
+    assert project.notes()[polling] == ["ran"] * (retries + 1)
+
+
+def test_a_job_that_celery_has_not_sent_ends_only_with_the_last_retry_of_its_task(project: Project) -> None:
+    retries = RETRIES_THAT_KEEP_THEIR_PLACE + 1
+    handler: Any = {"handler": "early", "payload": json.dumps({"kwargs": {"retries": retries}}).encode()}
+    job_id = project.client.submit({"handler": handler, "queue": project.queue})
+    project.send("early")
+    project.start_worker(PREFETCH_MULTIPLIER="1")
+    job = project.wait(job_id)
+    assert (job.state, len(job.attempts)) == ("succeeded", retries + 1)
 
 
 def test_a_retry_of_a_task_whose_id_is_a_uuid_keeps_its_job_and_its_key(project: Project) -> None:

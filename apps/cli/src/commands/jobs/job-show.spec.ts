@@ -37,7 +37,7 @@ describe('job show', () => {
     cli.cluster.jobs.set('j1', { ...cli.cluster.jobs.get('j1'), state: 'JOB_STATE_FAILED', expectedError: true });
     cli.freshIo();
     await cli.run('job', 'show', 'j1');
-    expect(cli.io.stdout.text).toContain('state:      failed (expected)\nnote:       its task expects this error');
+    expect(cli.io.stdout.text).toContain('state:      failed (expected)\nnote:       this error is expected');
   });
 
   it('prints a long integer with all of its digits', async () => {

@@ -128,6 +128,11 @@ class TaskMessage:
         return spec
 
 
+def is_task_message(payload: object) -> bool:
+    """Whether Celery has sent the job with this payload. Any other job, such as a schedule's, has only arguments."""
+    return isinstance(payload, dict) and {"headers", "body"} <= payload.keys()
+
+
 def task_labels() -> dict[str, str]:
     """Tells the jobs of this application's tasks from other jobs, including the tasks of another queue prefix."""
     return {TASK_LABEL: _with_prefix("task")}

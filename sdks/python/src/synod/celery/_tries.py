@@ -27,7 +27,14 @@ from synod.celery._delivery import Delivery
 from synod.celery._event_record import EventRecord
 from synod.celery._limit_keys import sending_for
 from synod.celery._limits import has_rate_limit, wait_for_rate_limit
-from synod.celery._messages import LIMIT_KEY_PROPERTY, TASK_LABEL, TaskMessage, handler_name, queue_name
+from synod.celery._messages import (
+    LIMIT_KEY_PROPERTY,
+    TASK_LABEL,
+    TaskMessage,
+    handler_name,
+    is_task_message,
+    queue_name,
+)
 from synod.celery._revocations import is_revoked, revocations_queue
 from synod.celery._transport import publisher
 from synod.celery._try_entries import (
@@ -90,6 +97,7 @@ class Tries:
         self._is_cleared = store.key_is_free
         """Whether the cluster has just shown that the attempt is current, and that the task is not revoked."""
         self._events = EventRecord()
+        self._is_sent_by_celery = is_task_message(payload)
         self._message = self._first_message(payload)
         self._number = 1
         self._is_revoked = False
@@ -117,25 +125,22 @@ class Tries:
             raise error
 
     def _first_message(self, payload: Any) -> TaskMessage:
-        match payload:
-            case {"headers": _, "body": _}:
-                return TaskMessage(**payload)
-            case dict(call) if call.keys() <= {"args", "kwargs"}:
-                # The job comes from a schedule, or from another of Synod's own interfaces.
-                amqp, name = self._worker.app.amqp, self._task.name
-                task_id = self._context.step("task id", lambda: str(uuid.uuid4()))
-                self._events.name_task(task_id, is_new="task id" not in self._recorded)
-                # Nobody can have revoked a new id. The job's unique key says nothing about an older one.
-                self._is_cleared = "task id" not in self._recorded
-                sent = amqp.as_task_v2(task_id, name, ignore_result=self._task.ignore_result, **call)
-                route = amqp.router.route({"queue": getattr(self._task, "queue", None)}, name, **call)
-                if limit_key := self._context.limit_key:
-                    sent.properties[LIMIT_KEY_PROPERTY] = limit_key
-                body = json.dumps(sent.body)
-                return TaskMessage(
-                    headers=sent.headers, properties=sent.properties, queue=route["queue"].name, body=body
-                )
-        raise synod.InvalidPayload('the payload of a Celery task looks like {"args": [1], "kwargs": {"to": "ann"}}')
+        if self._is_sent_by_celery:
+            return TaskMessage(**payload)
+        if not (isinstance(payload, dict) and payload.keys() <= {"args", "kwargs"}):
+            raise synod.InvalidPayload('the payload of a Celery task looks like {"args": [1], "kwargs": {"to": "ann"}}')
+        # The job comes from a schedule, or from another of Synod's own interfaces.
+        amqp, name = self._worker.app.amqp, self._task.name
+        task_id = self._context.step("task id", lambda: str(uuid.uuid4()))
+        self._events.name_task(task_id, is_new="task id" not in self._recorded)
+        # Nobody can have revoked a new id. The job's unique key says nothing about an older one.
+        self._is_cleared = "task id" not in self._recorded
+        sent = amqp.as_task_v2(task_id, name, ignore_result=self._task.ignore_result, **payload)
+        route = amqp.router.route({"queue": getattr(self._task, "queue", None)}, name, **payload)
+        if limit_key := self._context.limit_key:
+            sent.properties[LIMIT_KEY_PROPERTY] = limit_key
+        body = json.dumps(sent.body)
+        return TaskMessage(headers=sent.headers, properties=sent.properties, queue=route["queue"].name, body=body)
 
     def _run_or_replay_try(self) -> str:
         """Returns how the next try's message differs from this try's, or raises `_JobEnded`."""
@@ -246,7 +251,9 @@ class Tries:
                 self._context._expected_error = error
             return error
         delivery.report_revocation()
-        return TaskRevokedError("revoked")
+        # Somebody has asked for this outcome, so it needs no alert, and a redrive must not undo it.
+        self._context._expected_error = TaskRevokedError("revoked")
+        return self._context._expected_error
 
     def _recover(self, name: str, crash: str | None, delivery: Delivery) -> BaseException | None:
         """Handles a try that has started earlier: it crashed, it lost its worker, or somebody has retried the job."""
@@ -270,11 +277,14 @@ class Tries:
     def _publish(self, message: TaskMessage) -> None:
         if message.task_id != self._message.task_id:
             message.submit()
-        elif self._can_be_next_try(message):
+        elif not self._can_be_next_try(message):
+            self._continue_as_new_job(message)
+        elif not self._give_way(message):
             self._next_message = message
             self._record_end_of_try(message)
-        else:
-            self._context.log(f"The task continues as job {message.submit_after(self._context.job_id)}.")
+
+    def _continue_as_new_job(self, message: TaskMessage) -> None:
+        self._context.log(f"The task continues as job {message.submit_after(self._context.job_id)}.")
 
     def _record_end_of_try(self, next_message: TaskMessage) -> None:
         """A retry is durable when `retry` returns, as on a broker. The step's own write then only repeats this one."""
@@ -296,28 +306,33 @@ class Tries:
             and self._number < MAX_TRIES_PER_JOB
             and len(self._changes_to(message)) <= _MAX_CHANGE_CHARACTERS
             and _delay_of(message) <= _MAX_DELAY
-            and not self._would_starve_others(message)
             # A task runs on after its job has given it up as lost, but it can't retry within that job any more.
             and (context.cancelled or synod.default_client().check_fence(context.job_id, context.fencing_token).current)
         )
 
-    def _would_starve_others(self, message: TaskMessage) -> bool:
-        """A job keeps its place in its queue, so tasks that poll could keep the tasks that they wait for from running.
+    def _give_way(self, message: TaskMessage) -> bool:
+        """Continues the task as a new job if it keeps retrying while other tasks wait. Returns whether it has done so.
 
-        A new job joins the back of the queue, as any retry does on Redis. If no task waits, both places are the same.
+        A job keeps its place in its queue, so tasks that poll could keep the tasks that they wait for from running. A
+        new job joins the back of the queue, as any retry does on Redis.
         """
         if message.is_redelivered or message.headers["retries"] <= RETRIES_THAT_KEEP_THEIR_PLACE:
             return False
-        if self._context.cancelled:
-            # A new job would escape the cancellation.
+        # A new job would escape a cancellation. A schedule or a workflow would take the old job's end for a success.
+        if self._context.cancelled or not self._is_sent_by_celery:
             return False
         try:
             ready = synod.default_client().list(queue=queue_name(message.queue), states=["ready"], page_size=2)
             # The cluster may still show this job as ready, if the job was prefetched.
-            return any(job.job_id != self._context.job_id for job in ready)
-        except synod.PermissionDeniedError:
-            # A worker may consume a queue that its token can neither read nor submit to.
+            if all(job.job_id == self._context.job_id for job in ready):
+                return False
+            self._continue_as_new_job(message)
+        except synod.SynodError as error:
+            if error.may_have_taken_effect:
+                raise
+            # For example, the queue is at its cap, or the worker's token doesn't cover it.
             return False
+        return True
 
     def _changes_to(self, message: TaskMessage) -> str:
         return changes_between(self._message, message)

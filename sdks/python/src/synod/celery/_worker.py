@@ -26,7 +26,7 @@ from synod.celery._lifecycle import Lifecycle
 from synod.celery._limit_keys import inheritance_option, load_key_function
 from synod.celery._logging import complete_logging
 from synod.celery._main_process import MainProcess
-from synod.celery._messages import handler_name, queue_label, queue_name, without_prefix
+from synod.celery._messages import handler_name, is_task_message, queue_label, queue_name, without_prefix
 from synod.celery._pool_process import PoolProcess, announce_exit
 from synod.celery._program import PROGRAM_APP, application_of_program
 from synod.celery._revocations import revocation_handler
@@ -179,7 +179,7 @@ class CeleryApplication(Application):
 
     def _handler_for(self, task: Any) -> synod.Handler[Any, None]:
         def run_task(payload: Any, context: synod.Context) -> None:
-            if not (isinstance(payload, dict) and "headers" in payload):
+            if not is_task_message(payload):
                 self._check_queue(context.spec)
             Tries(self._worker, self._state, task, payload, context).run()
 
