@@ -329,12 +329,13 @@ def test_a_move_in_is_refused_while_a_worker_has_its_tasks_and_revives_no_revoke
         assert "These workers consume the queues on Redis: celery@" in project.move(*IN, status=1)
         project.move(*IN, "-Q", "mail")
     (project.directory / "revoked.txt").write_text(saved)
-    # The result backend may have been told of the revocations, which must not be what stops the tasks.
-    project.redis.flushall()
     project.python(
         project.redis_url,
         """
-        echo.apply_async(task_id="waits", countdown=86_400)
+        # Newer workers on Redis store this when they get a revocation, and tell no chord.
+        for name in ["waits", "link"]:
+            app.backend.mark_as_revoked(name)
+        chord([echo.s(1).set(task_id="waits", countdown=86_400)])(total.s().set(task_id="body"))
         chain(echo.s(1).set(task_id="head"), echo.s().set(task_id="link"))()
         for name, stamp in [("stamped", "bad"), ("spared", "good")]:
             signature = echo.s().set(task_id=name)
@@ -369,6 +370,7 @@ def test_a_move_in_is_refused_while_a_worker_has_its_tasks_and_revives_no_revoke
         until(lambda: "spared" in project.ids_in("runs"))
         assert "These workers consume the queues on Synod: celery@" in project.move(*OUT, status=1)
     assert sorted(project.ids_in("runs")) == ["head", "slow head", "spared"]
+    assert project.python(project.synod_url, "print(app.AsyncResult('body').state)") == "FAILURE\n"
 
 
 def test_a_move_out_revives_no_revoked_task(project: Project) -> None:

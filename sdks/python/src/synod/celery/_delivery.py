@@ -61,7 +61,7 @@ class Delivery:
     def run(self) -> BaseException | None:
         request = self._request
         if request.expires and request.maybe_expire():
-            self.report_revocation()
+            self.report_revocation(is_first_report=False)
             return TaskRevokedError("expired")
         self.receive()
         request.on_accepted(os.getpid(), time.monotonic())
@@ -98,10 +98,14 @@ class Delivery:
         is_settled = state in states.READY_STATES and not self._task.acks_late
         return error if is_settled else self._report_failure(error)
 
-    def report_revocation(self) -> None:
-        request = self._request
-        # Reporting a task twice would count it twice in its chord.
-        if self._stored_state() not in states.READY_STATES:
+    def report_revocation(self, *, is_first_report: bool) -> None:
+        """Reporting a task twice would count it twice in its chord, so a stored outcome normally ends the matter.
+
+        But a worker on Redis stores REVOKED as soon as it gets a revocation, and tells the chord only when it discards
+        the task. A task that has moved from Redis in between still needs its first report.
+        """
+        request, state = self._request, self._stored_state()
+        if state not in states.READY_STATES or (state == states.REVOKED and is_first_report):
             revoked.add(request.id)
             request.revoked()
         revoked.discard(request.id)

@@ -250,7 +250,7 @@ class Tries:
             if delivery.has_raised_expected_error:
                 self._context._expected_error = error
             return error
-        delivery.report_revocation()
+        delivery.report_revocation(is_first_report=not self._may_have_run)
         # Somebody has asked for this outcome, so it needs no alert, and a redrive must not undo it.
         self._context._expected_error = TaskRevokedError("revoked")
         return self._context._expected_error
