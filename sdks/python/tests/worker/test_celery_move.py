@@ -153,6 +153,27 @@ def test_a_killed_move_doesnt_bring_back_the_tasks_that_redis_has_run_since(proj
     assert (project.ids_on_redis(), project.ids_on_synod()) == ([], ["t1", "t2"])
 
 
+def test_a_killed_move_can_be_followed_by_one_in_the_other_direction(project: Project) -> None:
+    send_numbered(project, project.redis_url, range(3))
+    project.kill_move(IN, REMOVE)
+    project.redis.rpop("celery")
+    project.move(*OUT)
+    assert (project.ids_on_redis(), project.ids_on_synod()) == (["t1", "t2"], [])
+
+    project.move(*IN)
+    project.kill_move(OUT, PUBLISH, holds_reply=True)
+    project.move(*IN)
+    assert (project.ids_on_redis(), project.ids_on_synod()) == ([], ["t1", "t2"])
+
+
+def test_the_applications_own_tasks_count_as_staying_in_a_queue_that_no_setting_names(project: Project) -> None:
+    project.python(project.redis_url, "for queue in ['eu', 'us']: echo.apply_async(queue=queue, priority=5)")
+    held = json.loads(project.redis.rpop("us\x06\x163"))
+    project.redis.hset("unacked", "tag", json.dumps([held, "", "us"]))
+    assert "with -Q:\n  eu  1 task\n  us  1 task\n\n0 tasks moved, and 2 stayed" in project.move(*IN, status=3)
+    assert "with -Q:\n  us  1 task\n\n1 task moved, and 0 stayed" in project.move(*IN, "-Q", "eu")
+
+
 SEND_ALL_KINDS = """
     from datetime import date
     echo.apply_async(task_id="low", priority=9)
@@ -291,6 +312,7 @@ def test_paused_tasks_move_out_only_on_request_and_jobs_without_a_message_never(
         send_mail.apply_async(task_id="mail")
         report.apply_async(task_id="report")
         echo.apply_async(queue="unlisted")
+        app.send_task("billing.charge")
         """,
     )
     client, prefix = project.client, project.prefix
@@ -306,14 +328,16 @@ def test_paused_tasks_move_out_only_on_request_and_jobs_without_a_message_never(
     client.schedules.trigger(prefix)
 
     output = project.move(*OUT, status=3)
-    assert "1 task moved, and 6 stayed" in output
-    assert "name them with -Q:\n  unlisted  1 task\n" in output
+    assert "1 task moved, and 7 stayed" in output
+    assert f"from Synod (queue_prefix={prefix}) to Redis" in output
+    assert "name the queue with -Q:\n  unlisted  1 task\n" in output
+    assert "name them with -Q:\n  billing  1 task\n" in output
     for reason in ["key acme is paused", "key globex is paused", "its queue is paused", "-reports is paused"]:
         assert reason in output
     assert "a schedule, a workflow or another job has started it" in output
     assert project.ids_on_redis() == ["taken", "free"]
 
-    assert "4 tasks moved, and 2 stayed" in project.move(*OUT, "--include-paused", status=3)
+    assert "4 tasks moved, and 3 stayed" in project.move(*OUT, "--include-paused", status=3)
     assert project.ids_on_synod() == ["taken"]
     client.schedules.delete(prefix)
 

@@ -3,18 +3,24 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from typing import TYPE_CHECKING
 
 import synod
-from synod.celery._messages import queue_name, task_labels
+from synod.celery._messages import queue_name
 from synod.celery._move.batches import MAX_BYTES, MAX_TASKS
 from synod.celery._move.errors import ID_IS_TAKEN, MoveError, Stays
 from synod.celery._move.incoming import Converter, IncomingTask
 from synod.celery._move.redis_broker import RedisBroker
 from synod.celery._move.redis_list import CLAIM_LIFETIME, Claim, Entry, RedisList
 from synod.celery._move.redis_messages import describe, parse
+from synod.celery._move.redis_publisher import RedisPublisher
 from synod.celery._move.report import Report
 from synod.celery._move.revocation_jobs import RevocationJobs
-from synod.celery._revocations import REVOKED, UNSTARTED
+from synod.celery._move.task_jobs import UNFINISHED, list_tasks
+from synod.celery._revocations import PURGED, REVOKED, UNSTARTED
+
+if TYPE_CHECKING:
+    from synod.models import Job
 
 _REFUSALS = (synod.InvalidArgumentError, synod.ConflictError, synod.ResourceExhaustedError)
 
@@ -51,23 +57,22 @@ class QueueFromRedis:
     def run(self) -> None:
         lengths = {name: self._broker.length(name) for name in self._broker.lists_of(self._queue)}
         self._total = sum(lengths.values())
-        if self._total:
-            self._taken_ids = self._unfinished_ids()
+        jobs = list(list_tasks(queue_name(self._queue), UNFINISHED))
+        moved_out = self._finish_interrupted_move_out(jobs)
+        self._taken_ids = {job.spec.get("unique_key", "") for job in jobs if job.job_id not in moved_out}
         for name, length in lengths.items():
             if length:
                 self._move_list(RedisList(self._broker, name), length)
         if not self._is_dry_run:
             self._report.arrived(self._queue, self._broker.count(self._queue) - self._stayed)
 
-    def _unfinished_ids(self) -> set[str]:
-        jobs = self._client.list(
-            queue=queue_name(self._queue),
-            labels=task_labels(),
-            states=[*UNSTARTED, "assigned", "running"],
-            view="summary",
-            page_size=1_000,
-        )
-        return {job.spec.get("unique_key", "") for job in jobs}
+    def _finish_interrupted_move_out(self, jobs: list[Job]) -> set[str]:
+        """Cancels the jobs that `--to` has published and not cancelled, and returns their ids."""
+        waiting = [job for job in jobs if job.state in UNSTARTED]
+        published = RedisPublisher(self._broker, self._queue).published_among(waiting)
+        if self._is_dry_run or not published:
+            return published
+        return set(self._client.cancel_many(list(published), states=UNSTARTED, reason=PURGED).job_ids)
 
     def _move_list(self, source: RedisList, length: int) -> None:
         """Looks at no more messages than the list had at first, so that senders can't keep the move going."""

@@ -9,6 +9,7 @@ from celery.exceptions import ImproperlyConfigured
 from kombu.exceptions import KombuError
 
 import synod
+from synod.celery._cluster import queue_prefix
 from synod.celery._move.cluster_revocations import ClusterRevocations
 from synod.celery._move.declared_revocations import DeclaredRevocations
 from synod.celery._move.errors import MoveError
@@ -43,7 +44,7 @@ class Move:
         """Otherwise only the application's own tasks move, because others may share a queue such as `celery`."""
 
     def from_redis(self, revocations: DeclaredRevocations, *, ignore_silent_workers: bool) -> int:
-        report = Report(source=self._redis_name, destination="Synod", is_dry_run=self._is_dry_run)
+        report = Report(source=self._redis_name, destination=_synod_name(), is_dry_run=self._is_dry_run)
         with self._explained_errors():
             converter = Converter(self._app, self._transport, revocations, only_known_tasks=not self._has_named_queues)
             self._workers.refuse_if_active(self._queues, ignore_silent=ignore_silent_workers)
@@ -54,12 +55,12 @@ class Move:
                 jobs.record(revocations.task_ids)
             for queue in self._queues:
                 QueueFromRedis(self._broker, queue, converter, jobs, report, is_dry_run=self._is_dry_run).run()
-            if not self._has_named_queues:
-                report.other_queues(other_queues_on_redis(self._broker, self._queues))
+            others = other_queues_on_redis(self._broker, self._queues, self._app)
+            report.other_queues(others, is_left_out_on_purpose=self._has_named_queues)
         return report.finish()
 
     def to_redis(self, *, include_paused: bool) -> int:
-        report = Report(source="Synod", destination=self._redis_name, is_dry_run=self._is_dry_run)
+        report = Report(source=_synod_name(), destination=self._redis_name, is_dry_run=self._is_dry_run)
         with self._explained_errors():
             refuse_if_workers_run(self._queues)
             report.start(self._queues)
@@ -76,8 +77,8 @@ class Move:
             for queue in self._queues:
                 QueueToRedis(self._broker, queue, options, report).run()
             revocations.list_untold(report)
-            if not self._has_named_queues:
-                report.other_queues(other_queues_on_synod(self._queues))
+            others = other_queues_on_synod(self._queues, self._app)
+            report.other_queues(others, is_left_out_on_purpose=self._has_named_queues)
         return report.finish()
 
     @contextmanager
@@ -93,13 +94,19 @@ class Move:
             raise MoveError(f"{error}\n{advice}") from None
 
 
+def _synod_name() -> str:
+    """With a forgotten or mistyped prefix, the command would see other queues than the application does."""
+    return f"Synod (queue_prefix={queue_prefix()})" if queue_prefix() else "Synod (no queue_prefix)"
+
+
 def _transport_of(app: Any) -> Transport:
     """Returns the application's own transport, once it has reached the cluster."""
     connection = app.connection_for_write()
     if not issubclass(connection.get_transport_cls(), Transport):
         raise MoveError(
             "The application's broker is not Synod. In both directions, synod-move needs the settings for Synod, "
-            "as in `celery -A proj -b synod://HOST:7401 synod-move`."
+            "as in `celery -A proj -b synod://HOST:7401 synod-move`. If the application sets broker_write_url, which "
+            "-b doesn't replace, put Synod's URL in CELERY_BROKER_WRITE_URL and CELERY_BROKER_READ_URL."
         )
     transport: Transport = connection.transport
     transport.establish_connection()

@@ -56,8 +56,8 @@ class RedisBroker:
                     break
                 start += _PAGE_SIZE
 
-    def unacknowledged(self, queues: list[str]) -> Iterator[tuple[str, Any]]:
-        """Returns the queues' messages that workers hold, or held when they died, each with its queue."""
+    def unacknowledged(self) -> Iterator[tuple[str, Any]]:
+        """Returns the messages that workers hold, or held when they died, each with its queue."""
         bindings: dict[str, list[tuple[str, ...]]] = {}
         for _tag, entry in self.client.hscan_iter(self.key(self.channel.unacked_key), count=_PAGE_SIZE):
             # An entry that kombu hasn't written belongs to no queue.
@@ -66,11 +66,11 @@ class RedisBroker:
                 if exchange and exchange not in bindings:
                     bindings[exchange] = self.channel.get_table(exchange)
                 reached = _bound_queues(bindings[exchange], routing_key) if exchange else []
-                for queue in set(reached or [routing_key]).intersection(queues):
+                for queue in set(reached or [routing_key]):
                     yield queue, message
 
     def count_unacknowledged(self, queues: list[str]) -> Counter[str]:
-        return Counter(queue for queue, _message in self.unacknowledged(queues))
+        return Counter(queue for queue, _message in self.unacknowledged() if queue in queues)
 
     def _list_name(self, queue: str, step: int) -> str:
         return f"{queue}{self.channel.sep}{step}" if step else queue

@@ -13,6 +13,7 @@ from datetime import timedelta
 from typing import Any
 
 from synod.celery._move.redis_broker import RedisBroker
+from synod.celery._move.redis_messages import parse, task_id_of
 
 CLAIM_LIFETIME = timedelta(days=7)
 """As long as the cluster can remember an idempotency key."""
@@ -76,6 +77,11 @@ class Claim:
     idempotency_key: str
     entries: list[Entry]
 
+    @property
+    def task_ids(self) -> set[str]:
+        """Includes the tasks that a worker has taken since the claim was stored."""
+        return set(json.loads(self.record)["task_ids"])
+
 
 class RedisList:
     def __init__(self, broker: RedisBroker, name: str) -> None:
@@ -91,7 +97,12 @@ class RedisList:
     def claim(self, entries: list[Entry]) -> Claim | None:
         """Returns None if another mover was first."""
         key = f"synod-move:{uuid.uuid4()}"
-        fields = {"key": key, "depth": -entries[-1].position, "digests": [entry.digest for entry in entries]}
+        fields = {
+            "key": key,
+            "depth": -entries[-1].position,
+            "digests": [entry.digest for entry in entries],
+            "task_ids": [task_id_of(parse(entry.stored)) for entry in entries],
+        }
         record = json.dumps(fields).encode()
         if not self._run(_CLAIM, [record, int(CLAIM_LIFETIME.total_seconds())], entries):
             return None
@@ -116,9 +127,9 @@ class RedisList:
         gone = self._run(_REMOVE, [claim.record], claim.entries)
         return None if gone is None else [entry for entry in claim.entries if entry.position in gone]
 
-    def release(self, claim: Claim) -> None:
-        """Ends the claim, and leaves its messages in the list."""
-        self._run(_REMOVE, [claim.record], [])
+    def release(self, claim: Claim) -> bool:
+        """Ends the claim, and leaves its messages in the list. Returns False if another mover was first."""
+        return self._run(_REMOVE, [claim.record], []) is not None
 
     def _run(self, script: str, arguments: list[object], entries: list[Entry]) -> Any:
         pairs = [value for entry in entries for value in (entry.position, entry.stored)]

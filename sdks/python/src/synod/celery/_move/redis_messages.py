@@ -28,6 +28,14 @@ def task_id_of(message: Any) -> str | None:
     return None
 
 
+def task_name_of(message: Any) -> str | None:
+    """Takes any result of `parse`."""
+    match message:
+        case {"headers": {"task": str(name)}}:
+            return name
+    return None
+
+
 def describe(message: Any) -> str:
     """Takes any result of `parse`, and says nothing of a task's arguments."""
     match message:

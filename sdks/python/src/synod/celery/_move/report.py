@@ -2,11 +2,11 @@
 
 import sys
 from collections import defaultdict
-from collections.abc import Mapping
 
 import click
 
 from synod.celery._move.errors import MoveError
+from synod.celery._move.other_queues import OtherQueues
 
 EXIT_SOME_STAYED = 3
 
@@ -49,10 +49,18 @@ class Report:
             reason = "it was sent during the move. Switch its sender, and run the command again"
             self.stays(queue, _tasks(count), reason, count=count)
 
-    def other_queues(self, counts: Mapping[str, int]) -> None:
+    def other_queues(self, queues: OtherQueues, *, is_left_out_on_purpose: bool) -> None:
+        """Unless the user has chosen the queues, a move that leaves the application's own tasks is incomplete."""
+        if is_left_out_on_purpose:
+            counts = queues.own_tasks + queues.unknown_tasks
+        else:
+            counts = queues.unknown_tasks
+            reason = "the application's settings don't name its queue. To move it, name the queue with -Q"
+            for queue, count in sorted(queues.own_tasks.items()):
+                self.stays(queue, _tasks(count), reason, count=count)
         if counts:
             lines = [f"{queue}  {_tasks(count)}" for queue, count in sorted(counts.items())]
-            click.echo("\nThese queues seem to be another application's. To move them anyway, name them with -Q:")
+            click.echo("\nTasks also wait in these queues. If they are this application's, name them with -Q:")
             click.echo(_indented(lines))
 
     def doubled(self, queue: str, description: str) -> None:

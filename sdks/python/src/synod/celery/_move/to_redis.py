@@ -16,9 +16,11 @@ from synod.celery._move.later_tasks import options_of_later_tasks
 from synod.celery._move.outgoing import as_revoked, next_message
 from synod.celery._move.pauses import Pauses
 from synod.celery._move.redis_broker import LOWEST_PRIORITY, RedisBroker
+from synod.celery._move.redis_list import RedisList
 from synod.celery._move.redis_messages import parse, serialize, task_id_of
 from synod.celery._move.redis_publisher import Copy, RedisPublisher
 from synod.celery._move.report import Report
+from synod.celery._move.task_jobs import UNFINISHED, list_tasks
 from synod.celery._nodes import online_nodes, queues_of
 from synod.celery._revocations import PURGED, UNSTARTED
 
@@ -58,16 +60,18 @@ class QueueToRedis:
         self._handlers = {handler_name(name) for name in options.app.tasks}
         self._unfinished: JobFilter = {
             "queue": queue_name(queue),
-            "states": [*UNSTARTED, "assigned", "running"],
+            "states": UNFINISHED,
             "child_jobs": True,
         }
         self._taken_ids: set[str | None] = set()
+        self._never_left_redis: set[str] = set()
         self._left_tasks = 0
 
     def run(self) -> None:
         """Looks at no more jobs than the queue had at first, so that senders can't keep the move going."""
         counts = self._client.count(**self._unfinished)
         if counts.total or counts.partial:
+            self._undo_interrupted_move_in()
             self._taken_ids = self._ids_on_redis()
             pauses = None if self._options.include_paused else Pauses(queue_name(self._queue))
             jobs = self._client.list(oldest_first=True, page_size=MAX_TASKS, **self._unfinished)
@@ -78,16 +82,27 @@ class QueueToRedis:
                 self._report.progress(self._queue, done, max(done, counts.total))
         if not self._options.is_dry_run:
             # A count may stop early, and would then hide the tasks that are left.
-            tasks: JobFilter = {**self._unfinished, "labels": task_labels()}
-            left = self._client.list(view="summary", page_size=1_000, **tasks)
+            left = list_tasks(queue_name(self._queue), UNFINISHED)
             self._report.arrived(self._queue, sum(1 for _job in left) - self._left_tasks)
+
+    def _undo_interrupted_move_in(self) -> None:
+        """Finds the jobs of a batch that `--from` has not removed from Redis. Their tasks wait there, or have run."""
+        for name in self._broker.lists_of(self._queue):
+            source = RedisList(self._broker, name)
+            if claim := source.unfinished_claim():
+                task_ids = claim.task_ids
+                jobs = list_tasks(queue_name(self._queue), UNSTARTED)
+                job_ids = {job.job_id for job in jobs if job.spec.get("unique_key") in task_ids}
+                # The claim must end before the jobs are cancelled, or the next `--from` would take them for moved.
+                if job_ids and (self._options.is_dry_run or source.release(claim)):
+                    self._never_left_redis |= job_ids
 
     def _ids_on_redis(self) -> set[str | None]:
         ids = {task_id_of(parse(stored)) for stored in self._broker.messages(self._queue)}
-        return ids | {task_id_of(message) for _queue, message in self._broker.unacknowledged([self._queue])}
+        return ids | {task_id_of(message) for queue, message in self._broker.unacknowledged() if queue == self._queue}
 
     def _move(self, jobs: list[Job], pauses: Pauses | None) -> None:
-        published = self._publisher.published_among(jobs)
+        published = self._publisher.published_among(jobs) | self._never_left_redis
         copies = {}
         for job in jobs:
             # The queue may also have jobs that have nothing to do with the application.
