@@ -38,6 +38,7 @@ class Project(Harness):
         shutil.copy(Path(__file__).with_name("celery_move_tasks.py"), directory)
         self.prefix = f"shop{os.urandom(4).hex()}"
         self.settings: dict[str, object] = {}
+        self.credentials: dict[str, str] = {}
         self.synod_url = (
             f"synod://{','.join(cluster.addresses)}?queue_prefix={self.prefix}&limit_key=celery_move_tasks.customer"
         )
@@ -140,7 +141,9 @@ class Project(Harness):
         super().close()
 
     def _variables(self, broker: str) -> dict[str, str]:
-        return self._environment | {
+        return {
+            **self._environment,
+            **self.credentials,
             "CELERY_BROKER_URL": broker,
             "CELERY_RESULT_BACKEND": url_for(self.redis_port, database=4),
             "SETTINGS": json.dumps(self.settings),

@@ -174,6 +174,14 @@ def test_the_applications_own_tasks_count_as_staying_in_a_queue_that_no_setting_
     assert "with -Q:\n  us  1 task\n\n1 task moved, and 0 stayed" in project.move(*IN, "-Q", "eu")
 
 
+def test_a_token_that_cant_cancel_jobs_publishes_nothing(project: Project) -> None:
+    send_numbered(project, project.synod_url, range(1))
+    created = project.cli("token", "create", "--role=reader", "--output=json")
+    project.credentials = {"SYNOD_TOKEN": json.loads(created)["token"]}
+    assert "the caller has the role reader" in project.move(*OUT, status=1)
+    assert (project.ids_on_redis(), project.ids_on_synod()) == ([], ["t0"])
+
+
 SEND_ALL_KINDS = """
     from datetime import date
     echo.apply_async(task_id="low", priority=9)

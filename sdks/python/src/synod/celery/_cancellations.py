@@ -98,4 +98,6 @@ class Cancellations:
             if was_signalled or was_stopped:
                 delivery.report_termination(signal_number)
             else:
-                delivery.report_revocation(is_first_report=context.attempt == 1 and not (job.attempts or job.retried_at))
+                delivery.report_revocation(
+                    is_first_report=context.attempt == 1 and not (job.attempts or job.retried_at)
+                )

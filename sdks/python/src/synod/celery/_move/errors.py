@@ -1,8 +1,8 @@
-"""The two ways in which a move falls short."""
+"""The errors of a whole move, and of a single task."""
 
 import click
 
-ID_IS_TAKEN = "the destination's queue already has a task with its id"
+ID_IS_TAKEN = "the destination's queue already has a task with its id. Once that has run, another move takes this one"
 UNKNOWN_TASK = "the application has no such task. To move it anyway, name its queue with -Q"
 
 

@@ -57,9 +57,10 @@ class QueueFromRedis:
     def run(self) -> None:
         lengths = {name: self._broker.length(name) for name in self._broker.lists_of(self._queue)}
         self._total = sum(lengths.values())
-        jobs = list(list_tasks(queue_name(self._queue), UNFINISHED))
-        moved_out = self._finish_interrupted_move_out(jobs)
-        self._taken_ids = {job.spec.get("unique_key", "") for job in jobs if job.job_id not in moved_out}
+        if self._total:
+            jobs = list(list_tasks(queue_name(self._queue), UNFINISHED))
+            moved_out = self._finish_interrupted_move_out(jobs)
+            self._taken_ids = {job.spec.get("unique_key", "") for job in jobs if job.job_id not in moved_out}
         for name, length in lengths.items():
             if length:
                 self._move_list(RedisList(self._broker, name), length)

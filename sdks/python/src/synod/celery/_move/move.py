@@ -27,7 +27,7 @@ from synod.celery._transport import Transport
 
 
 class Move:
-    """Both directions return the command's exit status."""
+    """`from_redis` and `to_redis` return the command's exit status."""
 
     def __init__(self, app: Any, redis_connection: Any, named_queues: list[str], *, is_dry_run: bool) -> None:
         self._app = app
@@ -41,7 +41,7 @@ class Move:
         self._workers = RedisWorkers(self._broker, app)
         self._queues = named_queues or own_queues(app)
         self._has_named_queues = bool(named_queues)
-        """Otherwise only the application's own tasks move, because others may share a queue such as `celery`."""
+        """Without -Q, only the application's own tasks move, because others may share a queue such as `celery`."""
 
     def from_redis(self, revocations: DeclaredRevocations, *, ignore_silent_workers: bool) -> int:
         report = Report(source=self._redis_name, destination=_synod_name(), is_dry_run=self._is_dry_run)
@@ -51,7 +51,7 @@ class Move:
             report.start(self._queues)
             jobs = RevocationJobs()
             if not self._is_dry_run:
-                # Some of these tasks have not been sent yet.
+                # A revoked task may not have been sent yet, so every id gets a revocation.
                 jobs.record(revocations.task_ids)
             for queue in self._queues:
                 QueueFromRedis(self._broker, queue, converter, jobs, report, is_dry_run=self._is_dry_run).run()
@@ -83,7 +83,7 @@ class Move:
 
     @contextmanager
     def _explained_errors(self) -> Iterator[None]:
-        advice = "No task is lost: fix the cause, and run the command again."
+        advice = "Fix the cause, and run the same command again, which finishes the move."
         try:
             yield
         except ImproperlyConfigured as error:

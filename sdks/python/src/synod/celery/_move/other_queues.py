@@ -10,9 +10,9 @@ import redis
 
 import synod
 from synod.celery._messages import handler_name, queue_name, task_labels, without_prefix
-from synod.celery._move.task_jobs import list_tasks
 from synod.celery._move.redis_broker import RedisBroker
 from synod.celery._move.redis_messages import parse, task_name_of
+from synod.celery._move.task_jobs import list_tasks
 from synod.celery._revocations import UNSTARTED
 
 

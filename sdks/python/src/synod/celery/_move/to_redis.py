@@ -71,6 +71,8 @@ class QueueToRedis:
         """Looks at no more jobs than the queue had at first, so that senders can't keep the move going."""
         counts = self._client.count(**self._unfinished)
         if counts.total or counts.partial:
+            # A token that may only read must be refused now, before a batch is on both brokers.
+            self._client.cancel_many(queue=queue_name(self._queue), states=UNSTARTED, dry_run=True)
             self._undo_interrupted_move_in()
             self._taken_ids = self._ids_on_redis()
             pauses = None if self._options.include_paused else Pauses(queue_name(self._queue))
