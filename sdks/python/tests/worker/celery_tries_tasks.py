@@ -108,3 +108,12 @@ def overrun(self: Any) -> None:
         time.sleep(600)
     finally:
         note(self.request.id, "finally")
+
+
+@app.task(name="counting_down", bind=True)
+def counting_down(self: Any, left: int, **options: Any) -> None:
+    """Retries with other arguments and with the options, and fails in the end."""
+    note(self.request.id, f"left={left}")
+    if left:
+        raise self.retry(kwargs={"left": left - 1, **options}, countdown=0, **options)
+    raise LookupError

@@ -332,6 +332,23 @@ def test_a_job_that_celery_has_not_sent_ends_only_with_the_last_retry_of_its_tas
     assert (job.state, len(job.attempts)) == ("succeeded", retries + 1)
 
 
+def test_a_job_that_celery_has_not_sent_never_succeeds_because_its_task_retries_differently(project: Project) -> None:
+    def run(**options: object) -> Job:
+        handler: Any = {"handler": "counting_down", "payload": json.dumps({"kwargs": {"left": 2, **options}}).encode()}
+        return project.wait(project.client.submit({"handler": handler, "queue": project.queue}))
+
+    project.start_worker()
+    job = run(priority=5)
+    assert (job.state, len(job.attempts), job.attempts[-1].error_type) == ("failed", 3, "LookupError")
+    assert list(project.notes().values()) == [["left=2", "left=1", "left=0", "LookupError"]]
+
+    other_queue = uuid.uuid4().hex
+    job = run(queue=other_queue)
+    [next_job] = project.client.list(queue=other_queue)
+    assert (job.state, next_job.state) == ("failed", "ready")
+    assert f"continues as job {next_job.job_id}" in job.attempts[-1].message
+
+
 def test_a_retry_of_a_task_whose_id_is_a_uuid_keeps_its_job_and_its_key(project: Project) -> None:
     app.send_task("early", kwargs={"retries": 1}, task_id=uuid.uuid4(), queue=project.queue, limit_key="acme")
     project.start_worker()

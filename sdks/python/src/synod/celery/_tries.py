@@ -52,7 +52,7 @@ from synod.worker.core.messages import Needs
 
 # These bounds keep the journal small. A retry beyond any of them becomes a new job.
 MAX_TRIES_PER_JOB = 50
-_MAX_CHANGE_CHARACTERS = 2_048
+_MAX_CHANGE_CHARACTERS = 4_096
 _MAX_DELAY = timedelta(days=365)
 RETRIES_THAT_KEEP_THEIR_PLACE = 3
 """Celery's default `max_retries`. A later retry lets the tasks that wait go first."""
@@ -72,6 +72,10 @@ def needs_of(app: Any) -> Needs:
         direct_start_handlers=frozenset(handler_name(task.name) for task in direct),
         message_label=TASK_LABEL,
     )
+
+
+class OutcomeUnknown(Exception):
+    """Fails the job of a schedule or a workflow whose task has continued as another job, and may still fail there."""
 
 
 class _JobEnded(BaseException):
@@ -103,6 +107,8 @@ class Tries:
         self._is_revoked = False
         self._delivery: Delivery | None = None
         self._next_message: TaskMessage | None = None
+        self._next_job_id: str | None = None
+        """The job with which the task continues, if its retry has not fitted into this one."""
         self._error: BaseException | None = None
         self._began_at: float | None = None
         """When this attempt began to run the task, by `time.monotonic`."""
@@ -234,6 +240,10 @@ class Tries:
             error = action(delivery)
         was_retried = isinstance(error, Retry) and error.sig is not None
         if self._next_message is None:
+            if self._next_job_id and not self._is_sent_by_celery:
+                raise _JobEnded(
+                    OutcomeUnknown(f"the task has no outcome yet, and continues as job {self._next_job_id}")
+                )
             raise _JobEnded(None if was_retried else error)
         if error is None and not self._next_message.is_redelivered:
             # The task has returned after `retry(throw=False)`.
@@ -284,7 +294,16 @@ class Tries:
             self._record_end_of_try(message)
 
     def _continue_as_new_job(self, message: TaskMessage) -> None:
-        self._context.log(f"The task continues as job {message.submit_after(self._context.job_id)}.")
+        job_id = message.submit_after(self._context.job_id)
+        self._context.log(f"The task continues as job {job_id}.")
+        if self._is_another_try(message):
+            self._next_job_id = job_id
+
+    def _is_another_try(self, message: TaskMessage) -> bool:
+        """A task's replacement has the same id too."""
+        current = self._message
+        is_repeated = message.is_redelivered or message.headers["retries"] > current.headers["retries"]
+        return bool(is_repeated and message.headers["task"] == current.headers["task"])
 
     def _record_end_of_try(self, next_message: TaskMessage) -> None:
         """A retry is durable when `retry` returns, as on a broker. The step's own write then only repeats this one."""
@@ -297,12 +316,13 @@ class Tries:
 
     def _can_be_next_try(self, message: TaskMessage) -> bool:
         current, context = self._message, self._context
+        matches_spec = (message.body, message.job_priority) == (current.body, current.job_priority)
         return (
             self._next_message is None
-            and (message.is_redelivered or message.headers["retries"] > current.headers["retries"])
-            and message.headers["task"] == current.headers["task"]
-            and (message.body, message.queue, message.job_priority, message.limit_key)
-            == (current.body, current.queue, current.job_priority, current.limit_key)
+            and self._is_another_try(message)
+            and (message.queue, message.limit_key) == (current.queue, current.limit_key)
+            # A schedule or a workflow needs the task's outcome in this job, even if its spec then shows old arguments.
+            and (matches_spec or not self._is_sent_by_celery)
             and self._number < MAX_TRIES_PER_JOB
             and len(self._changes_to(message)) <= _MAX_CHANGE_CHARACTERS
             and _delay_of(message) <= _MAX_DELAY
@@ -318,7 +338,7 @@ class Tries:
         """
         if message.is_redelivered or message.headers["retries"] <= RETRIES_THAT_KEEP_THEIR_PLACE:
             return False
-        # A new job would escape a cancellation. A schedule or a workflow would take the old job's end for a success.
+        # A new job would escape a cancellation. A schedule or a workflow needs the task's outcome in this job.
         if self._context.cancelled or not self._is_sent_by_celery:
             return False
         try:

@@ -28,7 +28,12 @@ def crash_entry(number: int) -> str:
 
 
 def changes_between(message: TaskMessage, following: TaskMessage) -> str:
-    """Returns the value of a try's entry, which says how the next try's message differs."""
+    """Returns the value of a try's entry, which says how the next try's message differs.
+
+    The value has the whole message if the body has changed. Otherwise it has only the headers that have changed.
+    """
+    if following.body != message.body:
+        return str(json.dumps({"message": vars(following)}))
     headers = {name: value for name, value in following.headers.items() if value != message.headers.get(name)}
     return str(json.dumps({"headers": headers, "is_redelivered": following.is_redelivered}))
 
@@ -36,6 +41,8 @@ def changes_between(message: TaskMessage, following: TaskMessage) -> str:
 def with_changes(message: TaskMessage, recorded: str) -> TaskMessage:
     """Takes a result of `changes_between`, and returns the next try's message."""
     changes = json.loads(recorded)
+    if "message" in changes:
+        return TaskMessage(**changes["message"])
     return replace(message, headers=message.headers | changes["headers"], is_redelivered=changes["is_redelivered"])
 
 
