@@ -16,7 +16,7 @@ from synod.models import JobSpec
 from synod.testing.cluster import LocalCluster
 
 from .harness import until
-from .moving_project import CLAIM, IN, OUT, PASSWORD, PUBLISH, REMOVE, Project, output_of
+from .moving_project import CLAIM, IN, OUT, PASSWORD, PUBLISH, REMOVE, Project, output_of, url_for
 from .redis_server import free_port, redis_server
 
 
@@ -450,6 +450,17 @@ def test_the_layout_on_redis_comes_from_the_transport_options_or_from_the_url(pr
     project.settings = {}
     project.move(*OUT, url=f"{project.redis_url}?global_keyprefix=shop:&priority_steps=0,5&sep=:")
     assert project.ids_on_redis("shop:celery:5") == ["low"]
+
+
+def test_a_move_from_a_wrong_database_or_key_prefix_is_refused_but_one_from_an_emptied_queue_is_not(
+    project: Project,
+) -> None:
+    project.settings = {"broker_transport_options": {"global_keyprefix": "[shop]"}}
+    project.python(project.redis_url, "app.send_task('any'); app.control.purge()")
+    assert "0 tasks moved" in project.move(*IN)
+    assert "database number" in project.move(*IN, url=url_for(project.redis_port, database=5), status=1)
+    project.settings = {}
+    assert "global_keyprefix" in project.move(*IN, status=1)
 
 
 def test_tasks_move_through_sentinel_and_tls_and_a_wrong_password_is_not_printed(project: Project) -> None:

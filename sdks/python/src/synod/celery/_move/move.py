@@ -47,6 +47,7 @@ class Move:
         report = Report(source=self._redis_name, destination=_synod_name(), is_dry_run=self._is_dry_run)
         with self._explained_errors():
             converter = Converter(self._app, self._transport, revocations, only_known_tasks=not self._has_named_queues)
+            self._refuse_unused_redis()
             self._workers.refuse_if_active(self._queues, ignore_silent=ignore_silent_workers)
             report.start(self._queues)
             jobs = RevocationJobs()
@@ -80,6 +81,14 @@ class Move:
             others = other_queues_on_synod(self._queues, self._app)
             report.other_queues(others, is_left_out_on_purpose=self._has_named_queues)
         return report.finish()
+
+    def _refuse_unused_redis(self) -> None:
+        """With a wrong URL, the move would find nothing, and report that as a success."""
+        if not any(map(self._broker.count, self._queues)) and not self._broker.has_been_used():
+            raise MoveError(
+                f"{self._redis_name} has no tasks, and no sign that Celery has used it. Check the URL's host and "
+                "database number. If the application had a key prefix there, add ?global_keyprefix=PREFIX to the URL."
+            )
 
     @contextmanager
     def _explained_errors(self) -> Iterator[None]:

@@ -13,6 +13,8 @@ from kombu.utils import json
 LOWEST_PRIORITY = 9
 """On Redis, 0 is the highest priority."""
 _PAGE_SIZE = 200
+# How the keys of kombu's bindings begin, and those of an earlier move.
+_LASTING_KEYS = ("_kombu.binding.", "synod-move:")
 
 
 class RedisBroker:
@@ -71,6 +73,16 @@ class RedisBroker:
 
     def count_unacknowledged(self, queues: list[str]) -> Counter[str]:
         return Counter(queue for queue, _message in self.unacknowledged() if queue in queues)
+
+    def has_been_used(self) -> bool:
+        """Whether Celery has used this database and key prefix. kombu keeps its bindings after the last message."""
+        prefix = re.sub(r"[][*?\\]", r"\\\g<0>", self.key(""))
+        try:
+            scans = (self.client.scan_iter(f"{prefix}{start}*", count=10_000) for start in _LASTING_KEYS)
+            return any(next(scan, None) for scan in scans)
+        except redis.ResponseError:
+            # A user's rights may not allow a scan.
+            return True
 
     def _list_name(self, queue: str, step: int) -> str:
         return f"{queue}{self.channel.sep}{step}" if step else queue
