@@ -303,7 +303,8 @@ describe('a coordinator that dies during a wait', () => {
     }
     expect(status).toBe(124);
     expect(cli.io.stdout.text).toBe('');
-    expect(cli.io.stderr.text).toBe(
+    // If the coordinator is slow to stop, the command first says why the job waits.
+    expect(cli.io.stderr.text.replace(/^synod: job j1: ready, .*\n/, '')).toBe(
       `synod: the cluster does not answer at ${cli.cluster.address}; still trying, press Ctrl-C to leave\n` +
         `synod: job j1 has not ended within ${timeoutSeconds}s; it goes on\n`,
     );

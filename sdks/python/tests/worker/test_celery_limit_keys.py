@@ -18,7 +18,7 @@ from celery.exceptions import ImproperlyConfigured
 from kombu import Exchange, Queue, compression, serialization
 
 import synod
-from synod.celery._messages import TaskMessage
+from synod.celery._messages import CHORD_UNLOCK, CONTINUES_LABEL, TaskMessage
 from synod.models import Job
 from synod.testing.cluster import LocalCluster
 
@@ -60,7 +60,13 @@ class Project(Harness):
         return self.app.signature(name, args, kwargs, task_id=task_id)
 
     def jobs(self) -> list[Job]:
-        return sorted(self.client.list(queue=self.queue), key=lambda job: job.submitted_at)
+        """Has only the first job of a task that polls for a chord's end. Timing decides whether more follow."""
+        jobs = [
+            job
+            for job in self.client.list(queue=self.queue)
+            if job.spec["handler"]["handler"] != CHORD_UNLOCK or CONTINUES_LABEL not in job.spec["labels"]
+        ]
+        return sorted(jobs, key=lambda job: job.submitted_at)
 
     def keys(self) -> dict[str, list[str | None]]:
         """The keys of each task's jobs, by the task's id. Celery's own tasks are listed by their names."""
@@ -72,7 +78,7 @@ class Project(Harness):
         return keys
 
     def await_end(self, jobs: int) -> None:
-        until(lambda: self.client.count(queue=self.queue, states=["succeeded", "failed"]).total >= jobs)
+        until(lambda: sum(job.state in ("succeeded", "failed") for job in self.jobs()) >= jobs)
 
     def await_keys(self, expected: dict[str, str | None]) -> None:
         """Waits until the tasks are sent, and checks their keys."""
@@ -502,8 +508,10 @@ def test_the_retry_of_a_job_that_celery_has_not_sent_keeps_its_key(project: Proj
     labels = {f"celery.queue/{project.queue}": project.queue}
     project.client.submit({"handler": handler, "queue": project.queue, "worker_labels": labels, "limit_key": "own"})
     project.spawn_worker()
-    project.await_end(2)
-    assert [job.spec["limit_key"] for job in project.jobs()] == ["own", "own"]
+    project.await_end(1)
+    assert [(job.spec["limit_key"], job.state, len(job.attempts)) for job in project.jobs()] == [
+        ("own", "succeeded", 2)
+    ]
 
 
 def test_a_worker_of_version_0_7_runs_jobs_with_keys_in_fair_turns(project: Project) -> None:
