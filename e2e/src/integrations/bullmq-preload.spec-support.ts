@@ -142,7 +142,8 @@ export function testPreload(suite: Suite): void {
         `import { once } from 'node:events';
         import { FlowProducer, Queue, Worker } from 'bullmq';
         const options = { connection: ${CONNECTION}, prefix: '{app}' };
-        const [flows, queue] = [new FlowProducer(options), new Queue('flow', options)];
+        const flows = new FlowProducer(options);
+        const queue = new Queue('flow', options);
         const data = process.env.SYNOD_BULLMQ_PREFIX;
         await flows.add({ name: 'parent', queueName: 'top', children: [{ name: 'child', queueName: 'flow', data }] });
         console.log((await queue.getWaiting()).map((job) => job.data).join());

@@ -95,7 +95,7 @@ async function moveBatch(move: QueueMove, batch: InboundBatch, lastToken: string
     return 'done';
   }
   if (!results) {
-    // The mover that has fenced the batch off may have been killed before it could tidy up.
+    // Another mover has given this batch up, and may have been killed before it removed the batch from the journal.
     await recoverInbound(move, batch);
     return 'overtaken';
   }

@@ -9,7 +9,7 @@ import { BATCH_LABEL } from './inbound-job.js';
 import { settle, type InboundJob, type Removal } from './journal.js';
 import type { QueueMove } from './queue-move.js';
 
-/** No worker has this handler. */
+/** The handler of the placeholder job that `fenceOff` submits. No worker has this handler. */
 const FENCE_HANDLER = 'bullmq-move-fence';
 const FENCE_DELAY_MS = 86_400_000;
 
@@ -26,7 +26,7 @@ function ifKeyIsUsed(error: unknown): undefined {
   if (!(error instanceof SynodClientError && error.facts.reason === 'IDEMPOTENCY_KEY_REUSED')) throw error;
 }
 
-/** Submits the copies, or repeats the answer to their submission. Returns undefined if the batch has been fenced off. */
+/** Submits the copies, or repeats the answer to their submission. Returns undefined if `fenceOff` came first. */
 export function submitBatch({ client }: Scope, batch: InboundBatch): Promise<readonly SubmitResult[] | undefined> {
   const specs = batch.jobs.map(({ spec, payload }) => ({
     ...spec,
@@ -52,7 +52,7 @@ async function fenceOff({ client, queue }: Scope, batch: InboundBatch): Promise<
   return result !== undefined;
 }
 
-/** Removes the jobs that the submission has copied from Redis, and returns their number. A duplicate is no copy. */
+/** Removes the copied jobs from Redis, and returns their number. A job that Synod has dropped as a duplicate stays. */
 export function removeCopied(move: QueueMove, batch: InboundBatch, results: readonly SubmitResult[]): Promise<number> {
   const copyIds = results.map(({ jobId, duplicate }) => (duplicate ? undefined : jobId));
   return settle(move.redis, batch.token, 'inbound', removalsOf(batch, copyIds));
@@ -66,7 +66,7 @@ export async function recoverInbound(move: QueueMove, batch: InboundBatch): Prom
   const { scope, redis } = move;
   const results = (await fenceOff(scope, batch)) ? undefined : await submitBatch(scope, batch);
   if (results) return removeCopied(move, batch, results);
-  // The cluster may have accepted the batch so long ago that it has forgotten the key.
+  // The idempotency key may have expired since the cluster accepted the batch, so look for copies by their label too.
   const copyIds = await mapInParallel(batch.jobs, async ({ id }) => {
     const job = await findJob(scope, id);
     return job?.spec.labels?.[BATCH_LABEL] === batch.token ? job.jobId : undefined;

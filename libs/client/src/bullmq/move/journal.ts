@@ -32,7 +32,7 @@ export interface OutboundCopy extends RedisVersion {
   readonly original: { readonly jobId: string; readonly revision: number };
 }
 
-/** What is left to do for the journal's batch. */
+/** The state of an unfinished batch, with the jobs that a mover needs in order to finish the batch. */
 export type Step =
   /** The jobs are on Redis, and Synod may have accepted their copies. */
   | { readonly name: 'inbound'; readonly items: readonly InboundJob[] }

@@ -1,4 +1,4 @@
-// Finishes a batch whose copies are on Redis.
+// The second half of a move to Redis: once a batch's jobs are copied there, their originals in Synod are cancelled.
 import { ignoring } from '../errors.js';
 import { getRecord } from '../jobs/find.js';
 import { mapInParallel } from '../lists.js';

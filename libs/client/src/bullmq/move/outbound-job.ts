@@ -18,13 +18,13 @@ const GENERATED_ID = /^[1-9]\d{0,12}$/;
 export interface OutboundJob {
   readonly id: string;
   readonly original: OutboundCopy['original'];
-  /** The names and values of the job's hash, in turns. */
+  /** The names and values of the job's hash on Redis, alternating as `HSET` takes them. */
   readonly fields: readonly string[];
   readonly logs: readonly string[];
   readonly priority: number;
   readonly dueMs: string | undefined;
   readonly limitKey: string | undefined;
-  /** Set if the job holds its deduplication id, for `ttlMs` or else until it ends. */
+  /** The deduplication id that the job still blocks. The block lasts for `ttlMs`, or else until the job ends. */
   readonly deduplicationId: string | undefined;
   readonly ttlMs: string | undefined;
   /** The value that Redis's id counter must have at least, so that it never hands out the id of a moved job. */

@@ -37,7 +37,7 @@ export function warnIfUnused(): void {
 
   subscribe('child_process', () => (isLauncherOrHelper = true));
   process.once('worker', () => (isLauncherOrHelper = true));
-  // The channel `net.client.socket` would miss TLS on Node 20.
+  // `connect` is wrapped because on Node 20, the diagnostics channel `net.client.socket` reports no TLS connections.
   const connect = Reflect.get(Socket.prototype, 'connect') as (...args: unknown[]) => Socket;
   Socket.prototype.connect = function (...args: unknown[]) {
     hasConnected = true;

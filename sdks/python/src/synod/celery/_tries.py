@@ -300,7 +300,7 @@ class Tries:
             self._next_job_id = job_id
 
     def _is_another_try(self, message: TaskMessage) -> bool:
-        """A task's replacement has the same id too."""
+        """Whether the message is a retry or a redelivery. The id can't tell, because `Task.replace` reuses the id."""
         current = self._message
         is_repeated = message.is_redelivered or message.headers["retries"] > current.headers["retries"]
         return bool(is_repeated and message.headers["task"] == current.headers["task"])

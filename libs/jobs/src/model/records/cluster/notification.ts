@@ -48,7 +48,7 @@ export const notificationRecord = record({
 });
 export type NotificationRecord = ValueOf<typeof notificationRecord>;
 
-/** What a job is called, and whom it is for. Available since feature level 19. */
+/** The fields by which an alert names a job and its customer. Available since feature level 19. */
 const jobNames = {
   handler: added(text, 'handler'),
   /** The job's label `name`. */
