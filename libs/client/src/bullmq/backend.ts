@@ -7,6 +7,7 @@ import { addFlows } from './flows/add.js';
 import { dependencyMethods } from './flows/dependencies.js';
 import { addMethods } from './jobs/add.js';
 import { changeMethods } from './jobs/change.js';
+import { countMethods } from './jobs/count.js';
 import { listMethods } from './jobs/list.js';
 import { outputMethods } from './jobs/output.js';
 import { readMethods } from './jobs/read.js';
@@ -114,6 +115,7 @@ export class SynodBackend extends EventEmitter {
         ...addMethods(scope, name),
         ...caughtUp(scope, readMethods(scope, qualifiedName)),
         ...caughtUp(scope, listMethods(scope)),
+        ...caughtUp(scope, countMethods(scope)),
         ...changeMethods(scope),
         ...outputMethods(scope),
         ...removeMethods(scope),
