@@ -66,6 +66,21 @@
     - { deleteMany: { limitKey: acme }, with: { jobIds: [$failed, $longer] }, expect: { jobIds: [$failed] } }
     - { list: {}, expect: [$keyless, $asking, $longer] }
 
+- name: several unique keys select the jobs of counts and bulk actions
+  actions:
+    - submitMany:
+        - { script: [], uniqueKey: a }
+        - { script: [{ signal: go }], uniqueKey: b }
+        - { script: [{ signal: go }], uniqueKey: c }
+        - { script: [{ signal: go }] }
+      as: [done, named, unnamed, keyless]
+    - wait: $done
+    - { count: { uniqueKeys: [a, b, b, unused] }, expect: { total: 2 } }
+    - { cancelMany: { uniqueKeys: [] }, refused: { code: invalidArgument } }
+    - { cancelMany: { uniqueKeys: [a] }, with: { jobIds: [$unnamed, $keyless] }, expect: { jobIds: [] } }
+    - { cancelMany: { uniqueKeys: [a, b] }, expect: { jobIds: [$named] } }
+    - { deleteMany: { uniqueKeys: [a, c] }, expect: { jobIds: [$done] } }
+
 - name: an empty or unset limit key is refused
   actions:
     - { list: { limitKey: '' }, refused: &noKey { code: invalidArgument } }

@@ -270,6 +270,8 @@ export const REPLY_ITEM_MAX_BYTES = 7.5 * MIB;
 export const PAGE_MAX_JOBS = 1_000;
 /** The maximum number of jobs that one bulk request, such as cancelling all jobs that match a filter, may change. */
 export const BULK_MAX_JOBS = 10_000;
+/** The most unique keys in the filter of a count or a bulk action. Each takes a search of its own. */
+export const FILTER_MAX_UNIQUE_KEYS = 1_000;
 /** The maximum number of output lines in one response. */
 export const LINES_MAX = 10_000;
 /**

@@ -9,7 +9,10 @@ import { checkedSelection } from '../convert/selection.js';
 import type { BulkResult, JobCounts, JobFilter, JobGrouping, JobStats, StatsQuery } from '../generated/api-types.js';
 
 /** Selects the jobs that match all of the given conditions. */
-export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent' | 'oldestFirst'>;
+export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent' | 'oldestFirst'> & {
+  /** Only jobs with one of these unique keys, at most 1,000. It excludes `uniqueKey`. */
+  readonly uniqueKeys?: readonly string[] | undefined;
+};
 
 /** Selects the jobs that a bulk action applies to. */
 export interface JobSelection {
@@ -18,6 +21,8 @@ export interface JobSelection {
    * be in this list and match the filter.
    */
   readonly jobIds?: readonly string[] | undefined;
+  /** The revision that each job of `jobIds` must still have, in the same order. A job that has changed is skipped. */
+  readonly ifRevisions?: readonly number[] | undefined;
   /** A condition that is present but undefined or empty is refused, except for `labels: {}`. Leave it out instead. */
   readonly filter?: JobSetFilter;
   /**
@@ -78,7 +83,11 @@ export class JobSets {
   }
 
   async change(
-    selection: JobSelection & { readonly priority?: number | undefined; readonly queue?: string | undefined },
+    selection: JobSelection & {
+      readonly priority?: number | undefined;
+      readonly queue?: string | undefined;
+      readonly delayMs?: number | undefined;
+    },
     options: CallOptions = {},
   ): Promise<BulkResult> {
     return this.act('changeJobs', checkedSelection('ChangeJobsRequest', selection), options);
@@ -88,7 +97,10 @@ export class JobSets {
    * Deletes the selected jobs, as `client.delete` does. By default, jobs in all final states are deleted. Unfinished jobs
    * are never deleted.
    */
-  async delete(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
+  async delete(
+    selection: JobSelection & { readonly immediate?: boolean | undefined },
+    options: CallOptions = {},
+  ): Promise<BulkResult> {
     return this.act('deleteJobs', checkedSelection('DeleteJobsRequest', selection), options);
   }
 

@@ -55,7 +55,11 @@ export class TestBulk {
   }
 
   /** Chooses the jobs for an action. `kind` says in words which jobs `suits` accepts. */
-  private select({ jobIds, filter }: Selection, kind: string, suits: (found: TestJob) => boolean): BulkResult {
+  private select(
+    { jobIds, ifRevisions, filter }: Selection,
+    kind: string,
+    suits: (found: TestJob) => boolean,
+  ): BulkResult {
     if (jobIds.length === 0) {
       const suited = this.jobs.matching(filter).filter(suits);
       return { jobIds: suited.map(({ job }) => job.jobId), skipped: [], more: false };
@@ -63,6 +67,7 @@ export class TestBulk {
     const chosen = jobIds.filter((jobId) => {
       const found = this.jobs.lookUp(jobId);
       const parent = found?.job.parent;
+      if (ifRevisions.has(jobId) && ifRevisions.get(jobId) !== found?.job.revision) return false;
       return found !== undefined && suits(found) && matches(found, parent ? { ...filter, parent } : filter);
     });
     const skipped = jobIds

@@ -1,5 +1,6 @@
 import { DATE_FORM, isCalendarDay } from '@synod/jobs';
 import type { JobFilter, JobState } from '@synod/jobs';
+import { FILTER_MAX_UNIQUE_KEYS } from '@synod/wire';
 import type { WireJobFilter } from '@synod/wire';
 import { jobStates } from '../enums.js';
 import { readLabels } from '../validation/rules.js';
@@ -27,6 +28,7 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
   }
   const uniqueKey = violations.text(prefix, 'unique_key', wire.uniqueKey, FILTER_VALUE_RULE);
   if (wire.uniqueKey === '') violations.add(prefix, 'unique_key', 'is empty: give a key, or leave it out');
+  const uniqueKeys = readUniqueKeys(wire, violations, prefix);
   const limitKey = violations.text(prefix, 'limit_key', wire.limitKey, FILTER_VALUE_RULE);
   if (wire.limitKey === '') violations.add(prefix, 'limit_key', 'is empty: give a key, or leave it out');
   const handler = violations.text(prefix, 'handler', wire.handler, FILTER_VALUE_RULE);
@@ -44,6 +46,7 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
     ...(schedule === '' ? {} : { schedule }),
     ...(worker === '' ? {} : { worker }),
     ...(uniqueKey === '' ? {} : { uniqueKey }),
+    ...(uniqueKeys.length === 0 ? {} : { uniqueKeys: new Set(uniqueKeys) }),
     ...(limitKey === '' ? {} : { limitKey }),
     ...(handler === '' ? {} : { handler }),
     ...(wire.childJobs ? { childJobs: true } : {}),
@@ -53,4 +56,14 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
     ...(text === '' ? {} : { text }),
     ...(Object.keys(labels).length === 0 ? {} : { labels }),
   };
+}
+
+function readUniqueKeys(wire: Partial<WireJobFilter>, violations: Violations, prefix: string): string[] {
+  const keys = violations.list(prefix, 'unique_keys', wire.uniqueKeys, FILTER_MAX_UNIQUE_KEYS);
+  if (keys.length > 0 && wire.uniqueKey !== undefined)
+    violations.add(prefix, 'unique_keys', 'excludes unique_key: give only one of them');
+  return keys.map((key, index) => {
+    if (key === '') violations.add(prefix, `unique_keys[${index}]`, 'is empty: give a key, or leave it out');
+    return violations.text(prefix, `unique_keys[${index}]`, key, FILTER_VALUE_RULE);
+  });
 }

@@ -303,11 +303,9 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
   const jobId = violations.text('', 'job_id', request.jobId, JOB_ID_RULE);
   const ifRevision = readRevision(request.ifRevision, violations);
   const change = readChange(request, violations);
-  const delayMs = request.delayMs === undefined ? undefined : violations.unsigned('', 'delay_ms', request.delayMs);
-  if ((delayMs ?? 0) > DELAY_MAX_MS) violations.add('', 'delay_ms', `must be at most ${DELAY_MAX_MS} ms`);
   const correction = readCorrection(request, violations);
   const releaseKey = violations.flag('', 'release_key', request.releaseKey);
-  const changesMore = (change.priority ?? change.queue ?? delayMs ?? correction) !== undefined;
+  const changesMore = (change.priority ?? change.queue ?? change.delayMs ?? correction) !== undefined;
   const clearOutput = readClearOutput(request, violations);
   if (clearOutput && (releaseKey || changesMore))
     violations.add('', 'clear_output', 'excludes other changes: send it on its own');
@@ -320,7 +318,6 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
     jobId,
     ifRevision,
     ...change,
-    ...(delayMs === undefined ? {} : { delayMs }),
     ...(correction && { correction }),
     ...(releaseKey && { releaseKey }),
     ...(clearOutput && { clearOutput }),
@@ -343,14 +340,16 @@ export function resubmitJobFromWire(request: WireResubmitJobRequest): Omit<Submi
 }
 
 export function readChange(
-  request: Pick<WireChangeJobRequest, 'priority' | 'queue'>,
+  request: Pick<WireChangeJobRequest, 'priority' | 'queue' | 'delayMs'>,
   violations: Violations,
-): Pick<ChangeJob, 'priority' | 'queue'> {
+): Pick<ChangeJob, 'priority' | 'queue' | 'delayMs'> {
   const range = { min: -PRIORITY_MAX, max: PRIORITY_MAX };
   const priority =
     request.priority === undefined ? undefined : violations.integer('', 'priority', request.priority, range);
   const queue = violations.text('', 'queue', request.queue, QUEUE_RULE);
-  return { priority, queue: queue === '' ? undefined : queue };
+  const delayMs = request.delayMs === undefined ? undefined : violations.unsigned('', 'delay_ms', request.delayMs);
+  if ((delayMs ?? 0) > DELAY_MAX_MS) violations.add('', 'delay_ms', `must be at most ${DELAY_MAX_MS} ms`);
+  return { priority, queue: queue === '' ? undefined : queue, ...(delayMs === undefined ? {} : { delayMs }) };
 }
 
 /** Reads the request's `if_revision` field. Returns undefined for 0, which means that any job revision is accepted. */

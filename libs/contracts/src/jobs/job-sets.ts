@@ -75,6 +75,8 @@ export function statsFromWire(request: WireGetStatsRequest, nowMs: number): Stat
 export interface Selection {
   /** Job ids without duplicates. If the list is empty, `filter` selects the jobs. */
   readonly jobIds: readonly string[];
+  /** The revision that each job of `jobIds` must still have. Empty if any revision is accepted. */
+  readonly ifRevisions: ReadonlyMap<string, number>;
   readonly filter: JobFilter;
   readonly dryRun: boolean;
   /** If set, the filter selects only jobs with lower ids. An earlier call has covered the others. */
@@ -85,8 +87,8 @@ export function retryJobsFromWire(request: WireRetryJobsRequest): Selection {
   return selectionOf(request, new Violations());
 }
 
-export function deleteJobsFromWire(request: WireDeleteJobsRequest): Selection {
-  return selectionOf(request, new Violations());
+export function deleteJobsFromWire(request: WireDeleteJobsRequest): Selection & { readonly immediate: boolean } {
+  return { immediate: request.immediate, ...selectionOf(request, new Violations()) };
 }
 
 export function cancelJobsFromWire(
@@ -97,11 +99,13 @@ export function cancelJobsFromWire(
   return { reason, force: request.force, ...selectionOf(request, violations) };
 }
 
-export function changeJobsFromWire(request: WireChangeJobsRequest): Selection & Pick<ChangeJob, 'priority' | 'queue'> {
+export function changeJobsFromWire(
+  request: WireChangeJobsRequest,
+): Selection & Pick<ChangeJob, 'priority' | 'queue' | 'delayMs'> {
   const violations = new Violations();
   const change = readChange(request, violations);
-  if ((change.priority ?? change.queue) === undefined)
-    violations.add('', 'priority', 'is missing: give it, or queue, or both');
+  if ((change.priority ?? change.queue ?? change.delayMs) === undefined)
+    violations.add('', 'priority', 'is missing: give it, queue or delayMs');
   return { ...change, ...selectionOf(request, violations) };
 }
 
@@ -119,6 +123,29 @@ function selectionOf(request: WireRetryJobsRequest, violations: Violations): Sel
     violations.add('', 'cursor', 'is not one that this action returned: pass on next_cursor unchanged');
   if (beforeJobId !== undefined && jobIds.length > 0)
     violations.add('', 'cursor', 'continues the search of a filter, so it excludes job_ids');
+  const ifRevisions = readRevisions(request, jobIds, violations);
   violations.throwIfAny();
-  return { jobIds: [...new Set(jobIds)], filter, dryRun: request.dryRun, beforeJobId };
+  return { jobIds: [...new Set(jobIds)], ifRevisions, filter, dryRun: request.dryRun, beforeJobId };
+}
+
+function readRevisions(
+  request: WireRetryJobsRequest,
+  jobIds: readonly string[],
+  violations: Violations,
+): Selection['ifRevisions'] {
+  const given = violations.list('', 'if_revisions', request.ifRevisions, BULK_MAX_JOBS);
+  const revisions = new Map<string, number>();
+  if (given.length === 0) return revisions;
+  if (given.length !== jobIds.length) {
+    violations.add('', 'if_revisions', `must have one revision for each of the ${jobIds.length} ids in job_ids`);
+    return revisions;
+  }
+  for (const [index, jobId] of jobIds.entries()) {
+    const field = `if_revisions[${index}]`;
+    const revision = violations.unsigned('', field, given[index], 1);
+    if ((revisions.get(jobId) ?? revision) !== revision)
+      violations.add('', field, 'differs from an earlier revision for the same job: name each job once');
+    revisions.set(jobId, revision);
+  }
+  return revisions;
 }

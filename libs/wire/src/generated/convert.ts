@@ -3443,6 +3443,7 @@ export interface GivenJobFilter {
   readonly handler?: string | undefined;
   readonly needsAttention?: boolean | undefined;
   readonly limitKey?: string | undefined;
+  readonly uniqueKeys?: readonly (string)[] | undefined;
 }
 
 export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
@@ -3462,6 +3463,7 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
     handler: given.handler,
     needsAttention: given.needsAttention,
     limitKey: given.limitKey,
+    uniqueKeys: given.uniqueKeys,
   };
 }
 

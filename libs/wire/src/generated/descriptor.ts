@@ -9740,6 +9740,11 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "uniqueKeys": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 520
                 }
               }
             },
@@ -9827,6 +9832,11 @@ const schema: unknown = {
                 "force": {
                   "type": "bool",
                   "id": 170
+                },
+                "ifRevisions": {
+                  "rule": "repeated",
+                  "type": "uint64",
+                  "id": 520
                 }
               }
             },
@@ -9856,6 +9866,11 @@ const schema: unknown = {
                 "cursor": {
                   "type": "string",
                   "id": 4
+                },
+                "ifRevisions": {
+                  "rule": "repeated",
+                  "type": "uint64",
+                  "id": 520
                 }
               }
             },
@@ -9872,6 +9887,11 @@ const schema: unknown = {
                 "_priority": {
                   "oneof": [
                     "priority"
+                  ]
+                },
+                "_delayMs": {
+                  "oneof": [
+                    "delayMs"
                   ]
                 }
               },
@@ -9903,6 +9923,18 @@ const schema: unknown = {
                 "cursor": {
                   "type": "string",
                   "id": 6
+                },
+                "ifRevisions": {
+                  "rule": "repeated",
+                  "type": "uint64",
+                  "id": 520
+                },
+                "delayMs": {
+                  "type": "uint64",
+                  "id": 521,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -9932,6 +9964,15 @@ const schema: unknown = {
                 "cursor": {
                   "type": "string",
                   "id": 4
+                },
+                "ifRevisions": {
+                  "rule": "repeated",
+                  "type": "uint64",
+                  "id": 520
+                },
+                "immediate": {
+                  "type": "bool",
+                  "id": 521
                 }
               }
             },

@@ -1127,6 +1127,8 @@ class JobFilter(TypedDict, total=False):
     limit_key: str
     """Only jobs with this limit key. Without `queue`, it matches in all queues. Set child_jobs to find
     workflow steps too. An empty key is refused."""
+    unique_keys: Sequence[str]
+    """Only jobs with one of these unique keys, at most 1,000. It excludes unique_key."""
 
 
 class ListOptions(TypedDict, total=False):

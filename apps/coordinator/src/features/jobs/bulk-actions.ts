@@ -96,6 +96,7 @@ const RESERVED_SHARE = 0.05;
  * probably affect the remaining jobs too, so it fails the whole call.
  */
 const REFUSALS: ReadonlySet<string> = new Set(['NOT_FOUND', 'ABORTED', 'FAILED_PRECONDITION']);
+const CHANGED = 'it has changed meanwhile';
 
 /** The HTTP route of a bulk action. `exampleFields` are the action's own fields in the OpenAPI example. */
 function bulkRoute(path: string, summary: string, exampleFields: object = {}) {
@@ -129,7 +130,8 @@ export function bulkRpcs(modules: BulkModules) {
             // The job may have started running since the filter selected it. A filter that excludes running jobs must
             // not cancel such a job. So with such a filter, cancel only if the job's revision is unchanged.
             const { states } = selection.filter;
-            const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
+            const sparesRunning = states.length > 0 && !states.includes('running');
+            const condition = sparesRunning || selection.ifRevisions.size > 0 ? { ifRevision: revision } : {};
             const command = await cancelOfChild(
               afterRead(jobModules),
               {
@@ -182,9 +184,9 @@ export function bulkRpcs(modules: BulkModules) {
 
     changeJobs: {
       permission: SUBMIT_MANY,
-      http: bulkRoute('/v1/jobs:change', 'Change the priority or the queue of many jobs', { priority: 5 }),
+      http: bulkRoute('/v1/jobs:change', 'Change the priority, the queue or the delay of many jobs', { priority: 5 }),
       handler: unary((request, call) => {
-        const { priority, queue, ...selection } = changeJobsFromWire(request);
+        const { priority, queue, delayMs, ...selection } = changeJobsFromWire(request);
         if (queue !== undefined) checkQueue(call, queue);
         return act(modules, selection, call, {
           states: ['waiting', 'ready', 'running'],
@@ -193,11 +195,12 @@ export function bulkRpcs(modules: BulkModules) {
             if (state === 'running' && parts === undefined) return 'its state is running';
             const isSame =
               (priority ?? currentPriority) === currentPriority && (queue ?? currentQueue) === currentQueue;
-            return isSame ? 'it already has these values' : undefined;
+            return isSame && delayMs === undefined ? 'it already has these values' : undefined;
           },
           async apply(jobModules, { jobId, revision, parts }) {
-            // The revision of a workflow or array rises whenever a child job progresses, so it can't be a condition.
-            const ifRevision = parts === undefined ? revision : undefined;
+            // The revision of a workflow or array rises whenever a child job progresses, so it is a condition only
+            // if the caller has asked for that.
+            const ifRevision = parts === undefined || selection.ifRevisions.size > 0 ? revision : undefined;
             const command = await changeOfChild(
               afterRead(jobModules),
               {
@@ -206,6 +209,7 @@ export function bulkRpcs(modules: BulkModules) {
                 ifRevision,
                 priority,
                 queue,
+                ...(delayMs !== undefined && { delayMs }),
               },
               modules.view,
             );
@@ -220,7 +224,8 @@ export function bulkRpcs(modules: BulkModules) {
       http: bulkRoute('/v1/jobs:delete', 'Delete many finished jobs'),
       handler: unary((request, call) => {
         const ancestors = new OwnAncestors(modules);
-        return act(modules, deleteJobsFromWire(request), call, {
+        const { immediate, ...selection } = deleteJobsFromWire(request);
+        return act(modules, selection, call, {
           states: [...FINAL_JOB_STATES],
           searchesStore: true,
           denial: () => undefined,
@@ -229,7 +234,7 @@ export function bulkRpcs(modules: BulkModules) {
             return refusal && reasonOf(modules, new CommandRefusedError(refusal));
           },
           async apply({ propose }, job) {
-            expectReply(await propose(await prepareDeletion(modules, job)), 'jobDeleted');
+            expectReply(await propose(await prepareDeletion(modules, job, { immediate })), 'jobDeleted');
             return undefined;
           },
         });
@@ -419,7 +424,10 @@ async function actWithRepeats(
   for (let tries = 1; ; tries += 1) {
     try {
       const { propose, findJob } = jobModules;
-      return await actOn(job, wanted, action, { propose: (command) => propose(command, jobId), findJob });
+      return await actOn(job, wanted.ifRevisions.get(jobId), wanted, action, {
+        propose: (command) => propose(command, jobId),
+        findJob,
+      });
     } catch (error) {
       const isConflict = error instanceof CommandRefusedError && error.facts.code === 'revisionMismatch';
       const mayRepeat = isConflict
@@ -447,11 +455,13 @@ function incomplete(changedJobs: number, jobId: string): Error {
 /** Applies the action to one job, unless this is a dry run. Returns the reason if the job was skipped. */
 async function actOn(
   job: JobRecord | undefined,
+  ifRevision: number | undefined,
   { filter, dryRun }: Selection,
   action: Action,
   jobModules: EndedJobModules,
 ): Promise<string | undefined> {
   if (job === undefined) return 'there is no such job';
+  if (ifRevision !== undefined && ifRevision !== job.revision) return CHANGED;
   if (!filter.states.includes(job.state)) return `its state is ${job.state}`;
   // A filter leaves out child jobs unless it asks for them. A child job that was named by its id is asked for.
   const isMatch = matchesFilter(job, job.part === undefined ? filter : { ...filter, parent: job.part.parent });
@@ -466,5 +476,5 @@ function denialOf(job: JobRecord, { states, denial }: Action): string | undefine
 function reasonOf({ describe }: BulkModules, error: unknown): string {
   const refusal = error instanceof RpcError ? error.facts : describe(error);
   if (refusal === undefined || !REFUSALS.has(refusal.status)) throw error;
-  return refusal.status === 'ABORTED' ? 'it has changed meanwhile' : refusal.message;
+  return refusal.status === 'ABORTED' ? CHANGED : refusal.message;
 }

@@ -24,13 +24,24 @@ const SCAN_BATCH_SIZE = 2_000;
 
 /**
  * Yields each job that matches the filter and is visible to the caller exactly once: first from the active state, then
- * from the history. Each of the two is searched from new to old. Batches may be empty.
+ * from the history. Each of the two is searched from new to old. A filter with several unique keys takes one such
+ * search for each key. Batches may be empty.
  */
 export async function* matchingJobs(
+  modules: MatchingModules,
+  { uniqueKeys, ...filter }: JobFilter,
+  call: CallContext,
+  range: SearchRange = {},
+): AsyncGenerator<readonly JobRecord[]> {
+  const filters = uniqueKeys ? Array.from(uniqueKeys, (uniqueKey) => ({ ...filter, uniqueKey })) : [filter];
+  for (const each of filters) yield* search(modules, each, call, range);
+}
+
+async function* search(
   { view, ownHistory }: MatchingModules,
   filter: JobFilter,
   call: CallContext,
-  { beforeJobId, isFarEnough = () => false }: SearchRange = {},
+  { beforeJobId, isFarEnough = () => false }: SearchRange,
 ): AsyncGenerator<readonly JobRecord[]> {
   if (filter.queue !== '') checkQueue(call, filter.queue);
   const needsHistory = filter.states.length === 0 || filter.states.some((state) => FINAL_JOB_STATES.has(state));

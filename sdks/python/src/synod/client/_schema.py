@@ -335,6 +335,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "handler": Field("handler", "string", has_presence=True),
         "needs_attention": Field("needsAttention", "bool"),
         "limit_key": Field("limitKey", "string", has_presence=True),
+        "unique_keys": Field("uniqueKeys", "string", is_list=True),
     },
     "ListOptions": {
         "page_size": Field("pageSize", "int32"),

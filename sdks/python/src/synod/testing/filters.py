@@ -15,6 +15,7 @@ _CONDITIONS: Mapping[str, Callable[[Job, Any], bool]] = {
     "handler": lambda job, name: "handler" in job.spec and job.spec["handler"]["handler"] == name,
     "labels": lambda job, labels: labels.items() <= job.spec.get("labels", {}).items(),
     "unique_key": lambda job, key: job.spec.get("unique_key") == key,
+    "unique_keys": lambda job, keys: job.spec.get("unique_key") in keys,
     "limit_key": lambda job, key: job.spec.get("limit_key") == key,
     "schedule": lambda job, schedule_id: job.schedule_id == schedule_id,
     "date": lambda job, date: job.date == date,

@@ -13,6 +13,8 @@ export interface JobFilter {
   readonly labels?: Readonly<Record<string, string>>;
   /** Matches jobs with this unique key. */
   readonly uniqueKey?: string;
+  /** Matches jobs with one of these unique keys. No index serves it, so search for each key with `uniqueKey`. */
+  readonly uniqueKeys?: ReadonlySet<string>;
   /** Matches jobs with this limit key. */
   readonly limitKey?: string;
   /** Matches jobs of the handler with exactly this name. */
@@ -85,6 +87,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
   if (queue !== '' && queue !== job.spec.queue) return false;
   if (filter.uniqueKey !== undefined && filter.uniqueKey !== job.spec.uniqueKey) return false;
+  if (filter.uniqueKeys !== undefined && !filter.uniqueKeys.has(job.spec.uniqueKey ?? '')) return false;
   if (filter.limitKey !== undefined && filter.limitKey !== job.spec.limitKey) return false;
   if (filter.handler !== undefined && filter.handler !== handlerOf(job)) return false;
   for (const label in labels) {

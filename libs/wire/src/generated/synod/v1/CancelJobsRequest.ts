@@ -1,6 +1,7 @@
 // Original file: synod/v1/job_sets.proto
 
 import type { JobFilter as _synod_v1_JobFilter, JobFilter__Output as _synod_v1_JobFilter__Output } from '../../synod/v1/JobFilter.js';
+import type { Long } from '@grpc/proto-loader';
 
 export interface CancelJobsRequest {
   'jobIds'?: readonly (string)[] | undefined;
@@ -9,6 +10,7 @@ export interface CancelJobsRequest {
   'reason'?: (string) | undefined;
   'cursor'?: (string) | undefined;
   'force'?: (boolean) | undefined;
+  'ifRevisions'?: readonly (number | string | Long)[] | undefined;
 }
 
 export interface CancelJobsRequest__Output {
@@ -18,4 +20,5 @@ export interface CancelJobsRequest__Output {
   'reason': (string);
   'cursor': (string);
   'force': (boolean);
+  'ifRevisions': (string)[];
 }

@@ -19,6 +19,7 @@ export interface JobFilter {
   'handler'?: (string) | undefined;
   'needsAttention'?: (boolean) | undefined;
   'limitKey'?: (string) | undefined;
+  'uniqueKeys'?: readonly (string)[] | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
@@ -43,6 +44,7 @@ export interface JobFilter__Output {
   'handler'?: (string);
   'needsAttention': (boolean);
   'limitKey'?: (string);
+  'uniqueKeys': (string)[];
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";

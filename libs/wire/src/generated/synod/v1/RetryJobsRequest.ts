@@ -1,12 +1,14 @@
 // Original file: synod/v1/job_sets.proto
 
 import type { JobFilter as _synod_v1_JobFilter, JobFilter__Output as _synod_v1_JobFilter__Output } from '../../synod/v1/JobFilter.js';
+import type { Long } from '@grpc/proto-loader';
 
 export interface RetryJobsRequest {
   'jobIds'?: readonly (string)[] | undefined;
   'filter'?: (_synod_v1_JobFilter | null) | undefined;
   'dryRun'?: (boolean) | undefined;
   'cursor'?: (string) | undefined;
+  'ifRevisions'?: readonly (number | string | Long)[] | undefined;
 }
 
 export interface RetryJobsRequest__Output {
@@ -14,4 +16,5 @@ export interface RetryJobsRequest__Output {
   'filter': (_synod_v1_JobFilter__Output | null);
   'dryRun': (boolean);
   'cursor': (string);
+  'ifRevisions': (string)[];
 }
