@@ -28,7 +28,7 @@ import synod
 from synod.celery._control import run_command
 from synod.celery._inspection import revoked_ids
 from synod.celery._messages import TaskMessage
-from synod.celery._revocations import purge, revocations_queue
+from synod.celery._revocations import is_revoked, purge, revocations_queue
 from synod.celery._transport import publisher
 from synod.celery._tries import RETRIES_THAT_KEEP_THEIR_PLACE
 from synod.models import Attempt, Job, Worker
@@ -374,6 +374,21 @@ def test_a_task_has_no_open_start_while_it_waits_for_a_rate_limit_that_was_set_l
     journal = project.client.get(job.job_id).journal
     assert journal
     assert [entry.name for entry in journal.entries] == ["start of try 1", "try 1"]
+
+
+def test_revoking_a_group_takes_the_sender_a_few_requests(project: Project) -> None:
+    *task_ids, spared_id = project.send_backlog(["late"] * BACKLOG)
+    unsent_ids = [uuid.uuid4().hex for _ in range(1_000)]
+    results = app.GroupResult(results=[app.AsyncResult(task_id) for task_id in [*unsent_ids, *task_ids, task_ids[0]]])
+    before = project.metric("synod_http_requests_total")
+    results.revoke()
+    assert project.metric("synod_http_requests_total") - before < 20
+
+    assert project.client.count(queue=project.queue, states=["cancelled"]).total == len(task_ids)
+    assert [is_revoked(task_id) for task_id in (unsent_ids[0], task_ids[-1], spared_id)] == [True, True, False]
+    # The other tests share the cluster, and read its revocations and cancelled tasks.
+    project.client.cancel_many(queue=revocations_queue(), unique_keys=unsent_ids)
+    project.client.delete_many(queue=project.queue)
 
 
 def test_cancellations_in_another_queue_cost_a_worker_no_requests(project: Project) -> None:

@@ -78,8 +78,7 @@ def run_command(command: dict[str, Any]) -> list[dict[str, object]]:
     if method in ("revoke", "terminate"):
         terminates = method == "terminate" or arguments.get("terminate")
         terminate_with = _signal_number(arguments.get("signal") or TERM_SIGNAME) if terminates else None
-        for task_id in _task_ids(arguments["task_id"]):
-            revoke(task_id, terminate_with=terminate_with)
+        revoke(_task_ids(arguments["task_id"]), terminate_with=terminate_with)
     nodes = online_nodes() if "reply_to" in command else {}
     reachable = sole_workers(nodes) | nodes
     reply, shared = _REPLIES[method], _Command(arguments, nodes)

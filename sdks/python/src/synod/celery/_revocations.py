@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+import re
+from collections.abc import Iterable
+from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
 import synod
@@ -11,7 +13,7 @@ from synod.celery._messages import queue_name, task_labels
 from synod.worker.core.termination import reason_with
 
 if TYPE_CHECKING:
-    from synod.models import JobState
+    from synod.models import JobFilter, JobSpec, JobState
 
 UNSTARTED: list[JobState] = ["waiting", "ready"]
 PURGED = "its queue was purged through Celery"
@@ -19,6 +21,10 @@ REVOKED = "revoked"
 
 # The module `signal` lacks this name for a sender on Windows.
 _SIGKILL = 9
+
+_MAX_ID_CHARACTERS = 256
+# The cluster's limit on the unique keys in one submission, and in one filter.
+_IDS_PER_REQUEST = 1_000
 
 REVOCATION_LIFETIME = timedelta(hours=3)
 """As long as Celery's own workers remember a revocation."""
@@ -59,14 +65,34 @@ def _end_revocation() -> None:
     )
 
 
-def revoke(task_id: str, *, terminate_with: int | None) -> None:
-    client = synod.default_client()
-    # The task may be sent only later, as the next task of a chain or as a retry.
-    client.submit(revocation_handler().job(unique_key=task_id, limit_key=""))
+def revoke(task_ids: Iterable[str], *, terminate_with: int | None) -> None:
     states: list[JobState] = [*UNSTARTED, "assigned", "running"] if terminate_with else UNSTARTED
     reason = reason_with(terminate_with) if terminate_with else REVOKED
     force = terminate_with == _SIGKILL
-    client.cancel_many(unique_key=task_id, labels=task_labels(), states=states, reason=reason, force=force)
+    for batch in _batches_of(task_ids):
+        # A task may be sent only later, as the next task of a chain or as a retry.
+        record_revocations(batch)
+        _cancel_tasks({"unique_keys": batch, "states": states}, reason=reason, force=force)
+
+
+def record_revocations(task_ids: Iterable[str], *, until: datetime | None = None) -> None:
+    """Submits a revocation job for each id. It lasts for the usual time, unless `until` is given."""
+    template: JobSpec = {**revocation_handler().job(limit_key="").spec, "on_duplicate": "replace"}
+    if until is not None:
+        del template["delay"]
+        template["run_at"] = until
+    for batch in _batches_of(task_ids):
+        synod.default_client().submit_many(template | {"unique_key": task_id} for task_id in batch)
+
+
+def can_be_key(task_id: str) -> bool:
+    """The cluster refuses a task with any other id, so that needs no revocation."""
+    return 0 < len(task_id) <= _MAX_ID_CHARACTERS and not re.search(r"[\x00-\x1f\x7f]", task_id)
+
+
+def _batches_of(task_ids: Iterable[str]) -> list[list[str]]:
+    keys = list(dict.fromkeys(filter(can_be_key, task_ids)))
+    return [keys[first : first + _IDS_PER_REQUEST] for first in range(0, len(keys), _IDS_PER_REQUEST)]
 
 
 def is_revoked(task_id: str) -> bool:
@@ -75,11 +101,15 @@ def is_revoked(task_id: str) -> bool:
 
 def purge(queue: str) -> int:
     """Cancels the queue's tasks that have not started, and returns their number."""
-    purged, cursor = 0, None
+    return _cancel_tasks({"queue": queue_name(queue), "states": UNSTARTED}, reason=PURGED)
+
+
+def _cancel_tasks(conditions: JobFilter, *, reason: str, force: bool = False) -> int:
+    """Cancels the jobs of all the application's tasks that meet the conditions, and returns their number."""
+    conditions = conditions | {"labels": task_labels()}
+    cancelled, cursor = 0, None
     while True:
-        result = synod.default_client().cancel_many(
-            queue=queue_name(queue), labels=task_labels(), states=UNSTARTED, reason=PURGED, cursor=cursor
-        )
-        purged += len(result.job_ids)
+        result = synod.default_client().cancel_many(reason=reason, force=force, cursor=cursor, **conditions)
+        cancelled += len(result.job_ids)
         if not (cursor := result.next_cursor):
-            return purged
+            return cancelled
