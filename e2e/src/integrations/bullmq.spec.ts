@@ -9,6 +9,7 @@ import { installClient } from '../harness/client-package.js';
 import { ownEnv } from '../harness/processes.js';
 import { tokenCluster } from '../harness/token-cluster.js';
 import { ROOT, runToEnd, until, untilPasses, type LocalCluster } from '../index.js';
+import { testBulkCalls } from './bullmq-bulk.spec-support.js';
 import { testDifferences } from './bullmq-differences.spec-support.js';
 import { testKeptWork } from './bullmq-kept-work.spec-support.js';
 import { testLimitKeys } from './bullmq-limit-keys.spec-support.js';
@@ -1031,6 +1032,14 @@ describe('BullMQ on a cluster that requires tokens', () => {
     },
     workerToken: () => tokens.worker,
     open,
+  });
+
+  testBulkCalls({
+    client: () => cluster.client,
+    newQueue() {
+      useRole('operator');
+      return open(new Queue(queue.name, { connection }));
+    },
   });
 
   testPreload({ cluster: () => cluster, programs });

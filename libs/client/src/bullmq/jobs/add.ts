@@ -7,6 +7,7 @@ import { deduplicationOf, findDeduplicated, freeDeduplicationId } from './dedupl
 import { envelopeOf, type Envelope } from './envelope.js';
 import { readId } from './find.js';
 import { setLimitKey } from './limit-key.js';
+import { withoutReadsForNewIds } from './new-ids.js';
 import { singleSpecOf } from './spec.js';
 import { answerOf, type Addition } from './submit.js';
 
@@ -73,10 +74,8 @@ export function addMethods(scope: Scope, queueName: string) {
     },
 
     async addJobs(entries, onJobAdded) {
-      const ids = await submitNew(
-        scope,
-        entries.map(({ job }) => translate(job)),
-      );
+      const additions = entries.map(({ job }) => translate(job));
+      const ids = await submitNew(scope, await withoutReadsForNewIds(scope, additions));
       for (const [index, id] of ids.entries()) onJobAdded?.(index, id);
       return ids;
     },

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { IQueueBackend } from 'bullmq';
-import type { Job } from '../../index.js';
+import type { Job, JobSelection } from '../../index.js';
 import { hasCode, ignoring, missingJob, refuse, retryOnConflict, warn } from '../errors.js';
 import { checkRetryInFlow } from '../flows/changes.js';
 import { collect, mapInParallel } from '../lists.js';
 import { USE_PRIORITIES } from '../refusals.js';
 import { schedulesOf } from '../schedulers/methods.js';
 import type { Scope } from '../scope.js';
+import { actOnUnchanged } from './bulk.js';
 import { encode, type Envelope } from './envelope.js';
 import { readEnvelope, requireJob } from './find.js';
 import { stateOf } from './json.js';
@@ -53,6 +54,16 @@ export function changeMethods(scope: Scope) {
     }
   }
 
+  async function retryAll(jobs: readonly Job[], state: 'succeeded' | 'failed'): Promise<void> {
+    const retryMany = (selection: JobSelection) => client.bulk.retry({ ...selection, filter: { states: [state] } });
+    const retriedIds = await actOnUnchanged(jobs, retryMany);
+    // The bulk action also skips a job that the cluster refuses to retry. Retrying it alone throws that refusal.
+    await mapInParallel(
+      jobs.filter(({ jobId }) => !retriedIds.has(jobId)),
+      (job) => retry(job).catch(ignoring('aborted', 'notFound')),
+    );
+  }
+
   return {
     promote(id) {
       return retryOnConflict(async () => {
@@ -76,9 +87,8 @@ export function changeMethods(scope: Scope) {
     async promoteJobs() {
       if ((await schedulesOf(scope)).some(({ nextNominalMs }) => nextNominalMs !== undefined))
         warn("On Synod, promoteJobs doesn't start a scheduler's next run early. Add a job to run it now.");
-      await mapInParallel(await collect(jobsIn(scope, 'delayed')), ({ jobId }) =>
-        client.change(jobId, { delayMs: 0 }).catch(ignoring('failedPrecondition', 'notFound')),
-      );
+      const jobs = await collect(jobsIn(scope, 'delayed'));
+      await actOnUnchanged(jobs, (selection) => client.bulk.change({ ...selection, delayMs: 0 }));
       return 0;
     },
 
@@ -132,9 +142,9 @@ export function changeMethods(scope: Scope) {
       const jobs = (await collect(jobsIn(scope, state))).filter(({ finishedAtMs = 0 }) => finishedAtMs <= finishedByMs);
       const steps = jobs.filter(({ parent }) => parent);
       await mapInParallel(steps, (step) => checkRetryInFlow(scope, step));
-      await mapInParallel(
+      await retryAll(
         jobs.filter(({ parent }) => !parent),
-        (job) => retry(job).catch(ignoring('aborted', 'notFound')),
+        state === 'completed' ? 'succeeded' : 'failed',
       );
       // Only a finished workflow can be retried, so all of its steps go into one request.
       for (const flowId of new Set(steps.map(({ parent }) => parent))) {

@@ -1,17 +1,18 @@
 // A deduplication id that lasts as long as its job is a unique key. For one that lasts for a time, see `throttle.ts`.
 import { randomUUID } from 'node:crypto';
 import type { DeduplicationOptions } from 'bullmq';
-import type { HandlerJob, Job } from '../../index.js';
+import { isFinal, type HandlerJob, type Job } from '../../index.js';
 import { hasCode, ignoring, refuse, retryOnConflict, warn } from '../errors.js';
 import { inTurn } from '../in-turn.js';
 import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
+import { JOBS_PER_REQUEST } from './bulk.js';
 import type { Envelope } from './envelope.js';
 import { findJob, readEnvelope, readId } from './find.js';
 import { isPrefetched, stateOf } from './json.js';
 import { answerOf, type Addition } from './submit.js';
-import { findThrottling, isThrottling, readTtl, submitThrottled } from './throttle.js';
+import { findThrottling, isThrottling, readTtl, submitThrottled, ttlOf, type Ttl } from './throttle.js';
 
 /** The longest lifetime of an idempotency key. */
 export const MAX_TTL_MS = 7 * 86_400_000;
@@ -22,15 +23,21 @@ export function deduplicationOf(scope: Scope, job: Addition, options: Deduplicat
   if (ttl > 0 && !replace && !keepLastIfActive) {
     if (extend) refuse('Deduplication with extend but without replace', 'add replace and a delay, or leave extend out');
     if (ttl > MAX_TTL_MS) refuse('A deduplication ttl above 7 days', 'use a shorter ttl, or a jobId');
-    return { ...addition, submit: () => throttle(scope, addition, options, Math.ceil(ttl)) };
+    const throttled = (read: () => Promise<Holders>): Addition => ({
+      ...addition,
+      submit: () => throttle(scope, addition, options, read),
+    });
+    const ifNew = (queueMarkId: string) => throttled(() => Promise.resolve({ ttl: ttlOf(scope, id, queueMarkId) }));
+    return { ...throttled(() => readHolders(scope, id)), deduplication: { id: String(id), ifNew } };
   }
   // The id of a job that can be replaced is free when that job ends, and the job can end as soon as its delay has.
   if (ttl > Math.max(0, delayMs) && !keepLastIfActive)
     refuse("Deduplication with replace and a ttl above the job's delay", 'make the ttl equal to the delay');
+  const deduplication = { id: String(id), ifNew: () => addition };
   if (!replace && !reschedule && !keepLastIfActive)
-    return { ...addition, findOriginal: () => findThrottlingId(scope, id) };
+    return { ...addition, deduplication, findOriginal: () => findThrottlingId(scope, id) };
   const turnKey = `deduplicate ${scope.queue} ${id}`;
-  return { ...addition, submit: () => inTurn(turnKey, () => submitOrUpdate(scope, addition, options)) };
+  return { ...addition, deduplication, submit: () => inTurn(turnKey, () => submitOrUpdate(scope, addition, options)) };
 }
 
 async function findThrottlingId(scope: Scope, id: string): Promise<string | undefined> {
@@ -74,19 +81,27 @@ async function submitOrUpdate(scope: Scope, addition: Addition, options: Dedupli
   return jobId || result.jobId;
 }
 
+/** What may have a deduplication id: an unfinished job that was added without a `ttl`, or a running `ttl`. */
+interface Holders {
+  readonly unfinished?: Job | undefined;
+  readonly ttl: Ttl;
+}
+
+async function readHolders(scope: Scope, id: string): Promise<Holders> {
+  const [[unfinished], ttl] = await Promise.all([currentHolders(scope, id), readTtl(scope, id)]);
+  return { unfinished, ttl };
+}
+
 /** Adds a job with a `ttl`. The reads come first, because a submission starts the `ttl` even if it adds no job. */
 async function throttle(
   scope: Scope,
   addition: Addition,
   options: DeduplicationOptions,
-  ttlMs: number,
+  read: () => Promise<Holders>,
 ): Promise<string> {
   const { spec, jobId } = addition;
-  const [existing, [unfinished], ttl] = await Promise.all([
-    jobId ? findJob(scope, jobId) : undefined,
-    currentHolders(scope, options.id),
-    readTtl(scope, options.id),
-  ]);
+  const ttlMs = Math.ceil(options.ttl ?? 0);
+  const [existing, { unfinished, ttl }] = await Promise.all([jobId ? findJob(scope, jobId) : undefined, read()]);
   if (jobId && existing) return jobId;
   const known = unfinished ?? ttl.holder;
   const result = known ? undefined : await submitThrottled(scope, addition, ttl, { id: options.id, ttlMs });
@@ -154,12 +169,19 @@ export function freeDeduplicationId(scope: Scope, id: string, onlyOfJobId?: stri
   });
 }
 
-/** Whether `keepLastIfActive` has kept a job to run after this unfinished one. */
-export async function hasKeptJob({ client, queue }: Scope, { spec, attempts }: Job): Promise<boolean> {
-  const { uniqueKey = '', onDuplicate } = spec;
-  if (attempts.length === 0 || (onDuplicate !== 'drop' && onDuplicate !== 'replace')) return false;
-  const waiting = await collect(client.list({ queue, uniqueKey, states: ['waiting'] }));
-  return waiting.some((job) => job.attempts.length === 0 && job.spec.onDuplicate === 'replace');
+/** Whether `keepLastIfActive` has kept a job to run after one of these jobs. */
+export async function hasKeptJob({ client, queue }: Scope, jobs: readonly Job[]): Promise<boolean> {
+  const mayHaveKeptJob = ({ state, attempts, spec: { onDuplicate } }: Job) =>
+    !isFinal(state) && attempts.length > 0 && (onDuplicate === 'drop' || onDuplicate === 'replace');
+  const keys = new Set(jobs.filter(mayHaveKeptJob).map(({ spec }) => spec.uniqueKey));
+  const [uniqueKey] = keys;
+  if (uniqueKey === undefined) return false;
+  // One list of the waiting jobs serves any number of keys.
+  const filter = keys.size === 1 ? { uniqueKey } : { pageSize: JOBS_PER_REQUEST };
+  for await (const { spec, attempts } of client.list({ ...filter, queue, states: ['waiting'] })) {
+    if (keys.has(spec.uniqueKey) && attempts.length === 0 && spec.onDuplicate === 'replace') return true;
+  }
+  return false;
 }
 
 async function moveStart({ client }: Scope, job: Job, { runAtMs = 0 }: HandlerJob): Promise<void> {

@@ -1,21 +1,36 @@
-import { clientError } from '../../errors.js';
-import type { Job } from '../../index.js';
+import type { Job, JobSelection } from '../../index.js';
 import type { Scope } from '../scope.js';
 import { removeJobs } from './remove.js';
 
-function waitingJobs(count: number): Job[] {
-  const job = { state: 'ready', revision: 1, attempts: [], spec: { labels: {} } };
-  return Array.from({ length: count }, (_, index) => ({ ...job, jobId: `j${index}` }) as unknown as Job);
+function aJob(jobId: string, fields: object = {}): Job {
+  return { jobId, state: 'ready', revision: 1, attempts: [], spec: { labels: {} }, ...fields } as unknown as Job;
 }
 
-function scopeWith(cancel: (jobId: string) => Promise<{ alreadyFinal: boolean }>): Scope {
-  return { queue: 'mail', client: { cancel } } as unknown as Scope;
+/** A queue that has these jobs now. */
+function scopeWith(jobs: readonly Job[]): Scope {
+  const find = (id: string) => jobs.find(({ jobId }) => jobId === id);
+  function cancelMany({ jobIds = [], ifRevisions }: JobSelection) {
+    const isSelected = (jobId: string, index: number) =>
+      ifRevisions ? find(jobId)?.revision === ifRevisions[index] : find(jobId)?.state === 'ready';
+    return Promise.resolve({ jobIds: jobIds.filter(isSelected) });
+  }
+  const client = {
+    bulk: { cancel: cancelMany },
+    get: (jobId: string) => Promise.resolve(find(jobId)),
+    cancel: () => Promise.resolve({ alreadyFinal: false }),
+  };
+  return { queue: 'mail', client } as unknown as Scope;
 }
 
 it('a job that has run since it was listed does not count as removed', async () => {
-  const scope = scopeWith(async (jobId) => {
-    if (jobId === 'j2') throw clientError('notFound', 'the job has finished, and was not kept');
-    return { alreadyFinal: jobId === 'j1' };
-  });
-  expect(await removeJobs(scope, waitingJobs(3))).toEqual([true, false, false]);
+  const scope = scopeWith([aJob('same'), aJob('finished', { state: 'succeeded', revision: 2 })]);
+  expect(await removeJobs(scope, [aJob('same'), aJob('finished'), aJob('gone')])).toEqual([true, false, false]);
+});
+
+it('a job with a new revision is removed only if it is still in its state', async () => {
+  const scope = scopeWith([
+    aJob('back', { revision: 2 }),
+    aJob('prioritized', { revision: 2, spec: { priority: -1 } }),
+  ]);
+  expect(await removeJobs(scope, [aJob('back'), aJob('prioritized')])).toEqual([true, false]);
 });

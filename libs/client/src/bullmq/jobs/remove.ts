@@ -4,28 +4,31 @@ import { ignoring, ownedByScheduler, refuse, retryOnConflict, warn } from '../er
 import { flowsEmptiedBy, isNeededInFlow, removeFlow } from '../flows/changes.js';
 import { ROOT_STEP } from '../flows/ids.js';
 import { FLOW_LABELS } from '../flows/parents.js';
-import { collect, mapInParallel } from '../lists.js';
+import { chunksOf, collect, mapInParallel } from '../lists.js';
 import { handlerOf } from '../names.js';
 import { resetSettings } from '../queue-settings.js';
 import { isNextRun } from '../schedulers/ids.js';
 import { schedulesOf } from '../schedulers/methods.js';
 import { belongsToScheduler } from '../schedulers/pending-runs.js';
 import { readQueue, type Scope } from '../scope.js';
+import { actOnUnchanged, deleteFinished, JOBS_PER_REQUEST } from './bulk.js';
 import { hasKeptJob } from './deduplication.js';
 import { findJob, getRecord, readId } from './find.js';
 import { stateOf } from './json.js';
 import { jobsIn } from './list.js';
-import { endAllTtls, endTtl, isThrottling } from './throttle.js';
+import { endAllTtls, endTtls } from './throttle.js';
+
+const KEPT_JOB_STAYS =
+  "On Synod, removing a job doesn't discard the job that keepLastIfActive has kept to run after it.";
 
 /**
  * Removes a job that is not active. Returns false if the job has finished since it was read, and rejects with `aborted`
  * if it has changed in another way.
  */
 async function removeJob(scope: Scope, job: Job): Promise<boolean> {
-  if (!isFinal(job.state) && (await hasKeptJob(scope, job)))
-    warn("On Synod, removing a job doesn't discard the job that keepLastIfActive has kept to run after it.");
+  if (await hasKeptJob(scope, [job])) warn(KEPT_JOB_STAYS);
   const isRemoved = await removeRecord(scope, job);
-  if (isRemoved && isThrottling(job)) await endTtl(scope, job);
+  if (isRemoved) await endTtls(scope, [job]);
   return isRemoved;
 }
 
@@ -40,17 +43,38 @@ async function removeRecord({ client }: Scope, { jobId, state, revision: ifRevis
 }
 
 /**
- * Removes an unfinished job for as long as it is in one of `states`, and returns whether it was removed. A prefetched job
- * that comes back from a lost worker is still waiting, but has a new revision.
+ * Removes the jobs that have changed since they were listed, if they are still in their state or in one of `states`. A
+ * prefetched job that comes back from a lost worker is still waiting, but has a new revision.
  */
-function removeWhileIn(scope: Scope, listed: Job, states: readonly string[]): Promise<boolean> {
-  let tries = 0;
-  return retryOnConflict(async () => {
-    tries += 1;
-    const job = tries === 1 ? listed : await getRecord(scope, listed.jobId);
-    if (!job || !states.includes(stateOf(job))) return false;
-    return removeJob(scope, job);
+async function removeChanged(scope: Scope, jobs: readonly Job[], states: readonly string[]): Promise<string[]> {
+  // Most of these jobs have started, and the dry run saves reading them one by one.
+  const { jobIds } = await scope.client.bulk.cancel({
+    jobIds: jobs.map(({ jobId }) => jobId),
+    filter: { states: ['waiting', 'ready'] },
+    dryRun: true,
   });
+  const unstartedIds = new Set(jobIds);
+  const unstarted = jobs.filter(({ jobId }) => unstartedIds.has(jobId));
+  const removed = await mapInParallel(unstarted, (listed) =>
+    retryOnConflict(async () => {
+      const job = await getRecord(scope, listed.jobId);
+      return job !== undefined && [stateOf(listed), ...states].includes(stateOf(job)) && removeRecord(scope, job);
+    }),
+  );
+  return unstarted.filter((_job, index) => removed[index]).map(({ jobId }) => jobId);
+}
+
+/** Removes jobs that no flow or scheduler needs, and returns them. */
+async function removeBatch(scope: Scope, jobs: readonly Job[], states: readonly string[]): Promise<Job[]> {
+  const finished = jobs.filter(({ state }) => isFinal(state));
+  const unfinished = jobs.filter(({ state }) => !isFinal(state));
+  const deletedIds = await deleteFinished(scope, finished);
+  const cancelledIds = await actOnUnchanged(unfinished, (selection) => scope.client.bulk.cancel(selection));
+  const changed = unfinished.filter(({ jobId }) => !cancelledIds.has(jobId));
+  const removedIds = new Set([...deletedIds, ...cancelledIds, ...(await removeChanged(scope, changed, states))]);
+  const removed = jobs.filter(({ jobId }) => removedIds.has(jobId));
+  await endTtls(scope, removed);
+  return removed;
 }
 
 /**
@@ -61,18 +85,20 @@ export async function removeJobs(
   scope: Scope,
   jobs: readonly Job[],
   states: readonly string[] = [],
-): Promise<(boolean | undefined)[]> {
+): Promise<boolean[]> {
   const isPendingStep = ({ parent, state }: Job) => parent !== undefined && !isFinal(state);
   const removedFlows = new Set<string | undefined>();
   for (const flowId of await flowsEmptiedBy(scope, jobs.filter(isPendingStep))) {
     if (await removeFlow(scope, flowId)) removedFlows.add(flowId);
   }
-  return mapInParallel(jobs, async (job) => {
-    if (isPendingStep(job)) return removedFlows.has(job.parent);
-    if (await belongsToScheduler(scope, job)) return false;
-    if (!isFinal(job.state)) return removeWhileIn(scope, job, [stateOf(job), ...states]);
-    return removeJob(scope, job).catch(ignoring('aborted', 'failedPrecondition'));
-  });
+  const isNeeded = await mapInParallel(jobs, async (job) => isPendingStep(job) || belongsToScheduler(scope, job));
+  const removable = jobs.filter((_job, index) => !isNeeded[index]);
+  if (await hasKeptJob(scope, removable)) warn(KEPT_JOB_STAYS);
+  const removed = new Set<Job>();
+  for (const batch of chunksOf(removable, JOBS_PER_REQUEST)) {
+    for (const job of await removeBatch(scope, batch, states)) removed.add(job);
+  }
+  return jobs.map((job) => (isPendingStep(job) ? removedFlows.has(job.parent) : removed.has(job)));
 }
 
 async function cancelAll({ client }: Scope, filter: JobSetFilter): Promise<void> {
@@ -139,7 +165,8 @@ export function removeMethods(scope: Scope) {
       ]) {
         await cancelAll(scope, filter);
         const states = ['succeeded', 'failed', 'cancelled'] as const;
-        await removeJobs(scope, await collect(client.list({ ...filter, states, view: 'summary', pageSize: 1_000 })));
+        const finished = await collect(client.list({ ...filter, states, view: 'summary', pageSize: JOBS_PER_REQUEST }));
+        await deleteFinished(scope, finished);
       }
       // A `ttl` may outlast its job, so nothing shows whether the queue has one.
       await endAllTtls(scope);

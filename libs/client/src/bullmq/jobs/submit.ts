@@ -11,6 +11,12 @@ export interface Addition {
   readonly submit?: () => Promise<string>;
   /** Set if the job may duplicate one that the cluster wouldn't notice. It returns that job's id, if there is one. */
   readonly findOriginal?: () => Promise<string | undefined>;
+  /** Set if the job has a deduplication id. */
+  readonly deduplication?: {
+    readonly id: string;
+    /** Returns the addition to use if no job has the id. It takes the id of the queue's newest end mark. */
+    readonly ifNew: (queueMarkId: string) => Addition;
+  };
 }
 
 /** Returns BullMQ's answer to a submission: the job's id, or that of the job which has its deduplication id. */

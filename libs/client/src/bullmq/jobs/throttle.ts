@@ -2,10 +2,10 @@
 // by hand ends that time, but the cluster can't free such a key. So the removal leaves an end mark, which is a cancelled
 // job that BullMQ doesn't see. The idempotency key of each later job depends on the newest marks.
 import { SynodClientError, type Job, type SubmitResult } from '../../index.js';
-import { ignoring } from '../errors.js';
-import { collect, mapInParallel } from '../lists.js';
+import { collect } from '../lists.js';
 import { hashOf, keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
+import { deleteFinished, JOBS_PER_REQUEST } from './bulk.js';
 import { newestWithKey } from './find.js';
 import type { Addition } from './submit.js';
 
@@ -28,12 +28,25 @@ export interface Ttl {
   readonly idempotencyKey: string;
 }
 
+/** Returns the id of the newest mark for the whole queue, or the empty string. */
+export async function readQueueMarkId(scope: Scope): Promise<string> {
+  return (await newestWithKey(scope, QUEUE_MARK_KEY))?.jobId ?? '';
+}
+
 export async function readTtl(scope: Scope, id: string): Promise<Ttl> {
+  const [queueMarkId, newest] = await Promise.all([
+    readQueueMarkId(scope),
+    newestWithKey(scope, keyOf('throttle', id)),
+  ]);
+  return ttlOf(scope, id, queueMarkId, newest);
+}
+
+/** `newest` is the newest job or mark of the deduplication id, if it has any. */
+export function ttlOf(scope: Scope, id: string, queueMarkId: string, newest?: Job): Ttl {
   const key = keyOf('throttle', id);
-  const [queueMark, newest] = await Promise.all([newestWithKey(scope, QUEUE_MARK_KEY), newestWithKey(scope, key)]);
   const isMark = newest?.spec.handler?.handler === END_MARK_HANDLER;
   const markId = isMark ? newest.jobId : (newest?.spec.labels?.[MARK_LABEL] ?? '');
-  const markIds = (queueMark?.jobId ?? '') + markId;
+  const markIds = queueMarkId + markId;
   return {
     holder: newest && isThrottling(newest) ? newest : undefined,
     markId,
@@ -41,31 +54,37 @@ export async function readTtl(scope: Scope, id: string): Promise<Ttl> {
   };
 }
 
-/** Ends the `ttl` of a job that has been removed. */
-export function endTtl(scope: Scope, { spec }: Job): Promise<void> {
-  return addMark(scope, spec.uniqueKey ?? '');
+/** Ends the running `ttl`s of removed jobs, which must fit into one submission. */
+export async function endTtls(scope: Scope, jobs: readonly Job[]): Promise<void> {
+  const keys = new Set(jobs.filter(isThrottling).map(({ spec }) => spec.uniqueKey ?? ''));
+  if (keys.size > 0) await addMarks(scope, [...keys]);
 }
 
 /** Ends every `ttl` of a queue whose jobs have been removed. The new mark makes all earlier ones needless. */
 export async function endAllTtls(scope: Scope): Promise<void> {
   const { client, queue } = scope;
-  const earlier = await collect(client.list({ queue, handler: END_MARK_HANDLER, states: ['cancelled'] }));
-  await addMark(scope, QUEUE_MARK_KEY);
-  await mapInParallel(earlier, ({ jobId }) => client.delete(jobId, { immediate: true }).catch(ignoring('notFound')));
+  const earlier = await collect(
+    client.list({ queue, handler: END_MARK_HANDLER, states: ['cancelled'], pageSize: JOBS_PER_REQUEST }),
+  );
+  await addMarks(scope, [QUEUE_MARK_KEY]);
+  await deleteFinished(scope, earlier);
 }
 
-async function addMark({ client, queue }: Scope, uniqueKey: string): Promise<void> {
-  const { jobId } = await client.submit({
-    queue,
-    handler: { handler: END_MARK_HANDLER },
-    uniqueKey,
-    onDuplicate: 'allow',
-    delayMs: END_MARK_DELAY_MS,
-    limitKey: '',
-    // With a keep policy, the queue's completed jobs don't push the mark out of the history.
-    keep: {},
-  });
-  await client.cancel(jobId, { reason: 'this only marks the end of a deduplication ttl' });
+async function addMarks({ client, queue }: Scope, uniqueKeys: readonly string[]): Promise<void> {
+  const marks = await client.submitBatch(
+    uniqueKeys.map((uniqueKey) => ({
+      queue,
+      handler: { handler: END_MARK_HANDLER },
+      uniqueKey,
+      onDuplicate: 'allow',
+      delayMs: END_MARK_DELAY_MS,
+      limitKey: '',
+      // With a keep policy, the queue's completed jobs don't push the mark out of the history.
+      keep: {},
+    })),
+  );
+  const jobIds = marks.map(({ jobId }) => jobId);
+  await client.bulk.cancel({ jobIds, reason: 'this only marks the end of a deduplication ttl' });
 }
 
 /** Adds a job, or returns undefined if an earlier job's `ttl` has not passed. */

@@ -1,0 +1,151 @@
+import { Channel } from '@grpc/grpc-js';
+import { SynodClient } from '@synod/client';
+import { Worker } from 'bullmq';
+import type { JobsOptions, Queue } from 'bullmq';
+
+/** What the tests share with the rest of their suite. */
+export interface Suite {
+  /** Returns the test's queue, with an operator's token. */
+  readonly newQueue: () => Queue;
+  readonly client: () => SynodClient;
+}
+
+const HOUR_MS = 3_600_000;
+const JOBS = 200;
+/** More than any of these calls needs for one batch of jobs, and far fewer than one for each job. */
+const FEW_REQUESTS = 25;
+
+/** Declares the tests of the calls that add, change or remove many jobs. */
+export function testBulkCalls(suite: Suite): void {
+  let queue: Queue;
+
+  async function fill(optionsOf: (index: number) => JobsOptions = () => ({}), count = JOBS): Promise<string[]> {
+    const jobs = Array.from({ length: count }, (_, index) => ({
+      name: 'job',
+      data: { index },
+      opts: optionsOf(index),
+    }));
+    return (await queue.addBulk(jobs)).map(({ id = '' }) => id);
+  }
+
+  async function finishAll(outcome: 'completed' | 'failed'): Promise<void> {
+    const processor = () => (outcome === 'failed' ? Promise.reject(new Error('broken')) : Promise.resolve());
+    const worker = new Worker(queue.name, processor, { connection: {}, concurrency: 50 });
+    let left = JOBS;
+    await new Promise<void>((resolve) => {
+      worker.on(outcome, () => {
+        left -= 1;
+        if (left === 0) resolve();
+      });
+    });
+    await worker.close();
+  }
+
+  /** Submissions are counted in the client, because many of them may travel on one gRPC stream. */
+  async function requestsOf(action: () => Promise<unknown>): Promise<number> {
+    const calls = jest.spyOn(Channel.prototype, 'createCall');
+    const singles = jest.spyOn(SynodClient.prototype, 'submit');
+    const batches = jest.spyOn(SynodClient.prototype, 'submitBatch');
+    try {
+      await action();
+      const others = calls.mock.calls.filter(([path]) => !path.includes('/Submit'));
+      expect(others).not.toEqual([]);
+      const sentBatches = batches.mock.calls.filter(([specs]) => specs.length > 0);
+      return others.length + singles.mock.calls.length + sentBatches.length;
+    } finally {
+      for (const spy of [calls, singles, batches]) spy.mockRestore();
+    }
+  }
+
+  const withTtl = (index: number) => ({ deduplication: { id: `id-${index}`, ttl: HOUR_MS } });
+
+  describe('calls for many jobs', () => {
+    beforeEach(async () => {
+      queue = suite.newQueue();
+      await queue.waitUntilReady();
+    });
+
+    test('drain takes one more request to read, and one to remove, each 1,000 jobs', async () => {
+      await fill();
+      const forOneBatch = await requestsOf(() => queue.drain());
+      await fill(undefined, 2_000 + JOBS);
+      // A coordinator is probed before each bulk action.
+      expect(await requestsOf(() => queue.drain())).toBeLessThanOrEqual(forOneBatch + 2 * 3);
+      expect(forOneBatch).toBeLessThan(FEW_REQUESTS);
+      expect(await queue.count()).toBe(0);
+    });
+
+    test.each(['completed', 'failed'] as const)('clean removes %s jobs with a few requests', async (state) => {
+      const ids = await fill((index) => ({ jobId: `own-${index}` }));
+      await finishAll(state);
+      expect(await requestsOf(async () => expect(await queue.clean(0, 0, state)).toEqual(ids))).toBeLessThan(
+        FEW_REQUESTS,
+      );
+      expect(await queue.getJobCountByTypes(state)).toBe(0);
+    });
+
+    test.each(['completed', 'failed'] as const)('retryJobs retries %s jobs with a few requests', async (state) => {
+      await fill();
+      await finishAll(state);
+      expect(await requestsOf(() => queue.retryJobs({ state }))).toBeLessThan(FEW_REQUESTS);
+      expect(await queue.getJobCounts()).toMatchObject({ waiting: JOBS, [state]: 0 });
+    });
+
+    test('promoteJobs takes a few requests', async () => {
+      await fill(() => ({ delay: HOUR_MS }));
+      expect(await requestsOf(() => queue.promoteJobs())).toBeLessThan(FEW_REQUESTS);
+      expect(await queue.getJobCounts()).toMatchObject({ waiting: JOBS, delayed: 0 });
+    });
+
+    test('obliterate takes a few requests', async () => {
+      await fill(withTtl);
+      await finishAll('completed');
+      await fill();
+      expect(await requestsOf(() => queue.obliterate())).toBeLessThan(2 * FEW_REQUESTS);
+      expect(await queue.getJobCounts()).toMatchObject({ waiting: 0, completed: 0 });
+    });
+
+    test('drain ends the ttls of all its jobs with a few requests', async () => {
+      await fill(withTtl);
+      expect(await requestsOf(() => queue.drain())).toBeLessThan(FEW_REQUESTS);
+      await fill(withTtl);
+      expect(await queue.count()).toBe(JOBS);
+    });
+
+    test.each<[string, (index: number) => JobsOptions]>([
+      ['an id alone', (index) => ({ deduplication: { id: `id-${index}` } })],
+      ['replace', (index) => ({ delay: HOUR_MS, deduplication: { id: `id-${index}`, replace: true } })],
+    ])('addBulk takes a few requests for new deduplication ids with %s', async (_name, optionsOf) => {
+      expect(await requestsOf(() => fill(optionsOf))).toBeLessThan(FEW_REQUESTS);
+      expect(await queue.count()).toBe(JOBS);
+    });
+
+    test('addBulk reads nothing for each new id with a ttl, and drops the jobs whose ids are taken', async () => {
+      await queue.obliterate();
+      const throttling = await queue.add('job', {}, withTtl(7));
+      const unfinished = await queue.add('job', {}, { deduplication: { id: 'id-150' } });
+      let ids: string[] = [];
+      const requests = await requestsOf(async () => {
+        ids = await fill((index) => withTtl(index % JOBS), JOBS + 1);
+      });
+      expect([ids[7], ids[150], ids[JOBS]]).toEqual([throttling.id, unfinished.id, ids[0]]);
+      expect(requests).toBeLessThan(2 * JOBS);
+      expect((await queue.add('job', {}, withTtl(100))).id).toBe(ids[100]);
+      expect(await queue.count()).toBe(JOBS);
+    });
+
+    test('a bulk action of the cluster skips the jobs whose revisions have changed', async () => {
+      const client = suite.client();
+      const jobIds = await fill(() => ({ delay: HOUR_MS }), 2);
+      const [staleId, currentId] = jobIds;
+      const expected = { jobIds: [currentId], skipped: [{ jobId: staleId, reason: 'it has changed meanwhile' }] };
+      async function selection() {
+        const revisions = await Promise.all(jobIds.map(async (jobId) => (await client.get(jobId)).revision));
+        return { jobIds, ifRevisions: revisions.map((revision, index) => (index === 0 ? revision + 1 : revision)) };
+      }
+      expect(await client.bulk.change({ ...(await selection()), delayMs: 0 })).toMatchObject(expected);
+      expect(await client.bulk.cancel(await selection())).toMatchObject(expected);
+      await expect(client.bulk.cancel({ jobIds, ifRevisions: [1] })).rejects.toMatchObject({ code: 'invalidArgument' });
+    });
+  });
+}
