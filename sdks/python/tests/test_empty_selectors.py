@@ -16,6 +16,7 @@ EMPTY_CONDITIONS: list[tuple[str, Any]] = [
     ("states", None),
     ("states", []),
     ("states", set()),
+    ("unique_keys", []),
     ("worker", ""),
     ("text", ""),
     ("date", None),
@@ -51,3 +52,16 @@ def test_reads_and_deliberate_selections_are_accepted(any_client: synod.Client) 
     assert job_id in any_client.cancel_many(dry_run=True).job_ids
     assert any_client.cancel_many([]).job_ids == []
     assert any_client.cancel_many(None, queue="selectors", labels={}).job_ids == [job_id]
+
+
+def test_several_unique_keys_select_only_their_jobs(any_client: synod.Client) -> None:
+    first, second, other = (
+        any_client.submit(
+            {"exec": {"command": "true"}, "queue": "keys", "unique_key": key, "delay": timedelta(hours=1)}
+        )
+        for key in ("a", "b", "c")
+    )
+
+    assert any_client.count(queue="keys", unique_keys=["a", "b", "unused"]).total == 2
+    assert any_client.cancel_many(queue="keys", unique_keys=["a", "b"]).job_ids == [second, first]
+    assert any_client.cancel_many(queue="keys").job_ids == [other]
