@@ -79,6 +79,29 @@ describe('a table', () => {
     ]);
   });
 
+  it('truncates between wide characters, and ends a colour before the ellipsis', () => {
+    const terminal = { isTTY: true, columns: 19, write: () => true };
+    const paint = painter(terminal, {});
+    const painted: readonly Column<string>[] = [
+      { title: 'task', value: (task) => `${paint('red', task)} tail`, shrinks: true },
+      { title: 'end', value: () => '1', align: 'right' },
+    ];
+    const lines = printable(renderTable(painted, ['日本語'.repeat(5), 'e\u0301'.repeat(20)], terminal, paint)).split(
+      '\n',
+    );
+    expect(lines[1]).toBe('\u001b[31m日本語日本語\u001b[39m…     1');
+    expect(lines[2]).toBe(`\u001b[31m${'e\u0301'.repeat(13)}\u001b[39m…    1`);
+  });
+
+  it('prints more rows than a call can have arguments, and computes each value once', () => {
+    let calls = 0;
+    const counted: Column<number> = { title: 'number', value: () => String((calls += 1)), shrinks: true };
+    const many = Array.from({ length: 150_000 }, (_, index) => index);
+    const text = renderTable([counted], many, { isTTY: true, columns: 5, write: () => true }, plain);
+    expect(calls).toBe(many.length);
+    expect(text.endsWith('150000\n')).toBe(true);
+  });
+
   it('counts wide characters as the terminal does', () => {
     const [, , line = ''] = at(120);
     expect(stringWidth(line.slice(0, line.indexOf('worker-of-box')))).toBe(

@@ -1,7 +1,6 @@
-import Table from 'cli-table3';
-import stringWidth from 'string-width';
 import type { Sink } from '../io/io.js';
-import { printableLine, withOwnCodes } from '../text/printable.js';
+import { withOwnCodes } from '../text/printable.js';
+import { cellOf, fittedText, type Cell } from './cell.js';
 import type { Paint } from './colours.js';
 
 export interface Column<Row> {
@@ -19,12 +18,13 @@ export interface Column<Row> {
   readonly dispensable?: number;
 }
 
-/** The columns to print, with their cell texts and widths. Cells are cleaned before they are measured. */
-interface Layout<Row> {
-  readonly columns: readonly Column<Row>[];
-  readonly cells: readonly (readonly string[])[];
-  readonly widths: readonly number[];
+/** A column with its cell for each row, and the width at which it is printed. */
+interface FilledColumn<Row> extends Column<Row> {
+  readonly cells: readonly Cell[];
+  readonly width: number;
 }
+
+type Layout<Row> = readonly FilledColumn<Row>[];
 
 const GAP = 2;
 /**
@@ -33,12 +33,6 @@ const GAP = 2;
  */
 const READABLE = 14;
 const NARROWEST = 8;
-
-const NO_BORDERS = Object.fromEntries(
-  ['top', 'top-mid', 'top-left', 'top-right', 'bottom', 'bottom-mid', 'bottom-left', 'bottom-right']
-    .concat(['left', 'left-mid', 'mid', 'mid-mid', 'right', 'right-mid', 'middle'])
-    .map((part) => [part, '']),
-);
 
 /**
  * Renders a borderless table. In a pipe, nothing is truncated. On a terminal, the table is fitted to the width: first
@@ -51,47 +45,42 @@ export function renderTable<Row>(
   sink: Sink,
   paint: Paint,
 ): string {
-  if (sink.isTTY !== true) return tableText(layout(columns, rows), paint);
+  const natural = columns.map((column) => filled(column, rows));
+  if (sink.isTTY !== true) return tableText(natural, rows, paint);
   const terminal = sink.columns ?? 80;
-  const fitting = fittingLayout(columns, rows, terminal);
-  if (fitting === undefined) return recordsText(layout(columns, rows), paint);
-  return tableText(fitting, paint) + leftOutText(columns, fitting, terminal, paint);
+  const fitting = fittingLayout(natural, rows, terminal);
+  if (fitting === undefined) return recordsText(natural, rows, paint);
+  return tableText(fitting, rows, paint) + leftOutText(columns, fitting, terminal, paint);
 }
 
-function layout<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): Layout<Row> {
-  const cells = rows.map((row) => columns.map(({ value }) => printableLine(value(row))));
-  const widths = columns.map(({ title }, index) =>
-    Math.max(title.length, ...cells.map((line) => stringWidth(line[index] ?? ''))),
-  );
-  return { columns, cells, widths };
+function filled<Row>(column: Column<Row>, rows: readonly Row[]): FilledColumn<Row> {
+  const cells = rows.map((row) => cellOf(column.value(row)));
+  const width = cells.reduce((widest, cell) => Math.max(widest, cell.width), column.title.length);
+  return { ...column, cells, width };
 }
 
-function fittingLayout<Row>(
-  columns: readonly Column<Row>[],
-  rows: readonly Row[],
-  terminal: number,
-): Layout<Row> | undefined {
-  const shorter = columns.map((column) => ({ ...column, value: column.narrow ?? column.value }));
-  const leftOut = columns
+function fittingLayout<Row>(natural: Layout<Row>, rows: readonly Row[], terminal: number): Layout<Row> | undefined {
+  const whole = fit(natural, terminal, READABLE);
+  if (whole !== undefined) return whole;
+  const shorter = natural.map((column) => (column.narrow ? filled({ ...column, value: column.narrow }, rows) : column));
+  const leftOut = natural
     .map(({ dispensable }) => dispensable ?? Infinity)
     .filter((rank) => rank !== Infinity)
     .sort((left, right) => left - right);
   const fewer = leftOut.map((rank) => shorter.filter(({ dispensable = Infinity }) => dispensable > rank));
-  const last = fewer.at(-1) ?? shorter;
-  for (const some of [columns, shorter, ...fewer]) {
-    const fitted = fit(layout(some, rows), terminal, READABLE);
+  for (const some of [shorter, ...fewer]) {
+    const fitted = fit(some, terminal, READABLE);
     if (fitted !== undefined) return fitted;
   }
-  return fit(layout(last, rows), terminal, NARROWEST);
+  return fit(fewer.at(-1) ?? shorter, terminal, NARROWEST);
 }
 
 /**
  * Makes the table fit the terminal by repeatedly taking one character from the widest column that may shrink. No column
  * shrinks below `least` characters. Returns undefined if the table still doesn't fit.
  */
-function fit<Row>(natural: Layout<Row>, terminal: number, least: number): Layout<Row> | undefined {
-  const { columns } = natural;
-  const widths = [...natural.widths];
+function fit<Row>(columns: Layout<Row>, terminal: number, least: number): Layout<Row> | undefined {
+  const widths = columns.map(({ width }) => width);
   const total = () => widths.reduce((sum, width) => sum + width + GAP, 0) - GAP;
   while (total() > terminal) {
     let widest = -1;
@@ -103,28 +92,21 @@ function fit<Row>(natural: Layout<Row>, terminal: number, least: number): Layout
     if (widest === -1) return undefined;
     widths[widest] = (widths[widest] ?? 0) - 1;
   }
-  return { ...natural, widths };
+  return columns.map((column, index) => ({ ...column, width: widths[index] ?? 0 }));
 }
 
-function tableText<Row>({ columns, cells, widths }: Layout<Row>, paint: Paint): string {
-  const table = new Table({
-    chars: NO_BORDERS,
-    head: columns.map(({ title }) => printableLine(paint('bold', title.toUpperCase()))),
-    colWidths: widths.map((width) => width + GAP),
-    colAligns: columns.map(({ align }) => align ?? 'left'),
-    style: { head: [], border: [], 'padding-left': 0, 'padding-right': GAP },
-  });
-  table.push(...cells.map((line) => [...line]));
-  const lines = table.toString().split('\n');
-  return withOwnCodes(lines.map((line) => `${line.trimEnd()}\n`).join(''));
+function tableText<Row>(columns: Layout<Row>, rows: readonly Row[], paint: Paint): string {
+  const head = lineText(columns, ({ title }) => cellOf(paint('bold', title.toUpperCase())));
+  const lines = rows.map((_row, index) => lineText(columns, ({ cells }) => cells[index] as Cell));
+  return withOwnCodes(head + lines.join(''));
 }
 
-function leftOutText<Row>(
-  columns: readonly Column<Row>[],
-  { columns: shown }: Layout<Row>,
-  terminal: number,
-  paint: Paint,
-): string {
+function lineText<Row>(columns: Layout<Row>, cellIn: (column: FilledColumn<Row>) => Cell): string {
+  const texts = columns.map((column) => fittedText(cellIn(column), column.width, column.align));
+  return `${texts.join(' '.repeat(GAP)).trimEnd()}\n`;
+}
+
+function leftOutText<Row>(columns: readonly Column<Row>[], shown: Layout<Row>, terminal: number, paint: Paint): string {
   const titles = new Set(shown.map(({ title }) => title));
   const leftOut = columns.filter(({ title }) => !titles.has(title)).map(({ title }) => title);
   if (leftOut.length === 0) return '';
@@ -146,11 +128,11 @@ function wrapped(text: string, width: number): string[] {
 }
 
 /** Prints each row as a block of `title value` lines, for terminals that are too narrow for a table. */
-function recordsText<Row>({ columns, cells }: Layout<Row>, paint: Paint): string {
+function recordsText<Row>(columns: Layout<Row>, rows: readonly Row[], paint: Paint): string {
   const width = Math.max(...columns.map(({ title }) => title.length));
-  const record = (line: readonly string[]) =>
+  const record = (index: number) =>
     columns
-      .map(({ title }, index) => `${paint('bold', title.padEnd(width))}  ${withOwnCodes(line[index] ?? '')}\n`)
+      .map(({ title, cells }) => `${paint('bold', title.padEnd(width))}  ${withOwnCodes(cells[index]?.text ?? '')}\n`)
       .join('');
-  return cells.map(record).join('\n');
+  return rows.map((_row, index) => record(index)).join('\n');
 }
