@@ -2,7 +2,7 @@
 // does, so changing one needs a new feature level.
 import type { AttemptEnd, Base64, JobSpec } from '../model/records/jobs/job.js';
 import { notYetStatuses } from '../model/records/jobs/poll.js';
-import { resultText } from '../model/records/workflows/result-values.js';
+import { utf8FromBase64 } from '../model/records/encodings.js';
 
 /** An agent may start a command through these programs, which exit with status 1 if they can't do their part. */
 const LAUNCHER_ERROR = /^(prlimit|setpriv): /;
@@ -39,5 +39,5 @@ function responseStatus({ outcome, result }: AttemptEnd): number | undefined {
 
 /** Decodes at least the first `bytes` bytes. Returns an empty text if they are not UTF-8. */
 function beginningOf(data: Base64, bytes: number): string {
-  return resultText(data.slice(0, 4 * Math.ceil(bytes / 3))) ?? '';
+  return utf8FromBase64(data.slice(0, 4 * Math.ceil(bytes / 3))) ?? '';
 }

@@ -14,8 +14,8 @@ import {
   isCanonicalBase64,
   utf8Decoder,
   utf8Encoder,
-} from './encodings.js';
-import type { ByteRange } from './encodings.js';
+} from '../records/encodings.js';
+import type { ByteRange } from '../records/encodings.js';
 import { payloadOf, withPayload } from './payloads.js';
 
 /**

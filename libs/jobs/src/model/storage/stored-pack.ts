@@ -9,7 +9,7 @@ import { MAX_GROUP_ID, MAX_JOB_INDEX, MAX_JOB_SLOT } from '../records/jobs/job-i
 import { hashRow } from '../rows/hash-sum.js';
 import { readPage, writePage } from '../rows/page-records.js';
 import { STATE_HASH_VERSION } from '../rows/state-hash.js';
-import { utf8Encoder } from './encodings.js';
+import { utf8Encoder } from '../records/encodings.js';
 import { isPackable, JOB_ROWS } from './job-entry.js';
 import type { JobRow } from './job-entry.js';
 import { joinRow, parseList, unpackJobs } from './job-pack.js';

@@ -1,25 +1,5 @@
-import type { Base64 } from '../jobs/job.js';
-
 // Result values are kept as JSON text. Parsing and serializing them again would lose digits of long numbers, and deep
 // nesting would overflow the stack.
-
-const BASE64_DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
-const ESCAPED_BYTES = Array.from({ length: 256 }, (_, byte) => `%${byte.toString(16).padStart(2, '0')}`);
-
-/** Decodes a base64 result as UTF-8. Returns undefined if the bytes are not valid UTF-8. */
-export function resultText(result: Base64): string | undefined {
-  const bytes: string[] = [];
-  for (let at = 0, bits = 0, held = 0; at < result.length && result[at] !== '='; at += 1) {
-    held = (held << 6) | BASE64_DIGITS.indexOf(result.charAt(at));
-    bits += 6;
-    if (bits >= 8) bytes.push(ESCAPED_BYTES[(held >> (bits -= 8)) & 0xff] as string);
-  }
-  try {
-    return decodeURIComponent(bytes.join(''));
-  } catch {
-    return undefined;
-  }
-}
 
 /**
  * Converts a result to JSON text. Valid JSON is kept, other text becomes a trimmed string, and an empty result becomes

@@ -6,7 +6,7 @@ import {
   REFERENCE_UNITS,
 } from '../../records/values/kept-values.js';
 import { alterationOf, hasMaskedResult } from '../../records/workflows/result-alterations.js';
-import { resultText } from '../../records/workflows/result-values.js';
+import { utf8FromBase64 } from '../../records/encodings.js';
 import { resultIndexOf } from '../../records/workflows/nesting.js';
 import type { ChildNote, KeptValues } from '../../records/workflows/workflow.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
@@ -23,7 +23,7 @@ export function valuesOfChild(job: JobEntry, parent: ChildrenEntry, steps: reado
     if (end === undefined) return NO_KEPT_VALUES;
     const values = keptValuesOfEnd(end);
     if (end.resultRef === undefined || end.result === '') return values;
-    const text = resultText(end.result);
+    const text = utf8FromBase64(end.result);
     if (text === undefined || staysInline(text, parent, steps)) return onlyOutputs(values);
     const alteration = alterationOf(job.specWithoutPackedPayload.task, text);
     return alteration === undefined ? values : values.map((kept) => ({ ...kept, alteration }));

@@ -7,7 +7,8 @@ import type { ChildrenEntry } from '../../storage/children-entry.js';
 import { MAX_ITEMS, MAX_RESULT_UNITS, namedAncestorsOf } from '../../records/workflows/workflow.js';
 import { MAX_UNNEEDED_VALUE_UNITS, unitsOfKeptValues } from '../../records/values/kept-values.js';
 import type { ChildPlace } from '../../records/workflows/workflow.js';
-import { asJson, resultText } from '../../records/workflows/result-values.js';
+import { utf8FromBase64 } from '../../records/encodings.js';
+import { asJson } from '../../records/workflows/result-values.js';
 import { SKIPPED_ITEM_UNITS, skippedIndexes } from '../../records/workflows/skipped-items.js';
 import { resultIndexOf } from '../../records/workflows/nesting.js';
 import { graphOf } from '../../records/workflows/step-graph.js';
@@ -287,7 +288,7 @@ function resultOf(job: JobEntry): string | undefined {
   const { part, parts, signal, attempts } = job;
   if (parts !== undefined) return parts.steps.length === 0 ? joined(parts) : (returnedNote(job)?.result ?? '');
   if (part?.awaited !== undefined) return resultOfWait(part.awaited, signal?.data);
-  return signal?.data ?? resultText(attempts.at(-1)?.end?.result ?? '');
+  return signal?.data ?? utf8FromBase64(attempts.at(-1)?.end?.result ?? '');
 }
 
 function joined(parts: ChildrenEntry): string {
