@@ -1,5 +1,6 @@
 import { withLongDelays } from '@synod/base';
 import type { Clock, Timers } from '@synod/base';
+import { withSharedIntervals } from './shared-intervals.js';
 
 /** The real clock and timers. They accept delays of any length, including Infinity. */
 export const systemTime: Clock & Timers = {
@@ -16,3 +17,6 @@ export const systemTime: Clock & Timers = {
     },
   }),
 };
+
+/** The real timers, for the periodic checks that every worker makes. */
+export const workerTimers: Timers = withSharedIntervals(systemTime);

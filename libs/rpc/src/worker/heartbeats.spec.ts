@@ -100,6 +100,15 @@ describe('heartbeats of a worker', () => {
     expect([coordinators.clusterId, coordinators.opened]).toEqual(['later', ['one', 'two']]);
   });
 
+  it('keep the same object for the leader while its answers repeat its ballot', () => {
+    const test = new Coordinators();
+    const { leader } = test.heartbeats;
+    test.answer({ sequence: '1', leader: { ...LEADER }, wantedIntervalMs: 0 });
+    expect(test.heartbeats.leader).toBe(leader);
+    test.answer({ sequence: '1', leader: { ...LEADER, round: '6' }, wantedIntervalMs: 0 });
+    expect(test.heartbeats.leader?.round).toBe('6');
+  });
+
   it('come as seldom as the coordinators want, and at the default interval if they have no preference', () => {
     const test = new Coordinators();
     expect(test.sentWithin(6_000)).toEqual([2_000, 4_000, 6_000]);

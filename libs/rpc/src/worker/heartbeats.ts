@@ -195,7 +195,7 @@ export class Heartbeats {
     if (this.#wantedMs > this.#intervalMs) this.#beatIfDue(0);
   }
 
-  /** The highest leader ballot seen in the current cluster. */
+  /** The highest leader ballot seen in the current cluster. It stays the same object until the leader changes. */
   get leader(): WireBallot | undefined {
     return this.#leader;
   }
@@ -338,7 +338,7 @@ export class Heartbeats {
     if (!this.#connections.has(connection)) return;
     // Ignore a delayed answer from a deposed leader, which has a lower ballot.
     if (leader === null || (this.#leader !== undefined && compareBallots(leader, this.#leader) < 0)) return;
-    this.#leader = leader;
+    this.noteLeader(leader);
     this.#wantedMs = wantedIntervalMs;
     const { address, unanswered } = connection;
     const sentAtMs = unanswered.get(Number(sequence));

@@ -30,7 +30,7 @@ import { clientError, type SynodClientError } from '../../errors.js';
 import { clusterTooOld, toClientError } from '../../connection/faults.js';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { realTimers } from '../../real-time/timers.js';
-import { systemTime } from '../../system-time.js';
+import { systemTime, workerTimers } from '../../system-time.js';
 import type { KeepPolicy } from '../../generated/input-types.js';
 import type { Resources } from '../../types.js';
 import { withoutUnset } from '../../values/plain.js';
@@ -141,7 +141,7 @@ export class Session {
       open: (address, over) => callOnOwnConnection(service, address, security, (client) => client.pushLogs(over)),
     });
     this.values = new AttemptValues(workerId, { coordinators: this.coordinators, security });
-    const shared = { clock: systemTime, timers: systemTime, coordinators: this.coordinators };
+    const shared = { clock: systemTime, timers: workerTimers, coordinators: this.coordinators };
     // The session and the heartbeats use separate connections, so that heartbeats never queue behind payloads.
     this.heartbeats = new Heartbeats(
       { workerId, incarnation },
@@ -224,7 +224,7 @@ export class Session {
   start(): void {
     if (this.phase !== 'idle') return;
     this.phase = 'running';
-    this.timers.push(systemTime.every(SWEEP_INTERVAL_MS, () => this.sweep()));
+    this.timers.push(workerTimers.every(SWEEP_INTERVAL_MS, () => this.sweep()));
     for (const safeguard of this.safeguards) safeguard.workerStarted?.();
     this.stream.start();
   }

@@ -31,8 +31,10 @@ export class StandbyThread implements Safeguard {
   private readonly freeSlots: number[] = [];
   private leaveThread: (() => void) | undefined;
   private port: MessagePort | undefined;
-  /** What the thread was last told, and when. */
-  private briefed: { opened: OpenedSession; leader: WireBallot | undefined; atMs: number } | undefined;
+  /** What the thread was last told. */
+  private briefed: { opened: OpenedSession; leader: WireBallot | undefined } | undefined;
+  /** When the thread's token and TLS files count as stale. They are renewed only while the worker has attempts. */
+  private staleAtMs = Infinity;
   private settings: (() => PlainSettings) | undefined;
 
   constructor(
@@ -77,14 +79,15 @@ export class StandbyThread implements Safeguard {
     this.leaveThread?.();
   }
 
-  /** Shows the thread that the event loop runs, and sends it the latest TLS files once for each heartbeat. */
+  /** Shows the thread that the event loop runs, and sends it the latest credentials once for each heartbeat. */
   sweep(attempts: ReadonlyMap<string, GuardedAttempt>): void {
-    const { briefed } = this;
     // If the worker were lost during a block, the successors of its stopped handlers would no longer wait for them.
-    const hasStoppedHandlers = Boolean(briefed?.opened.hello.stoppedHandlers?.length);
-    this.shared.holdsAttempts = attempts.size > 0 || hasStoppedHandlers;
+    const hasStoppedHandlers = Boolean(this.briefed?.opened.hello.stoppedHandlers?.length);
+    const holdsAttempts = attempts.size > 0 || hasStoppedHandlers;
+    this.shared.holdsAttempts = holdsAttempts;
     this.shared.pulse();
-    if (briefed && systemTime.monotonicMs() - briefed.atMs >= briefed.opened.welcome.heartbeatIntervalMs) this.brief();
+    if (!holdsAttempts) return;
+    if (systemTime.monotonicMs() >= this.staleAtMs) this.brief();
     this.catchUp();
   }
 
@@ -100,7 +103,8 @@ export class StandbyThread implements Safeguard {
     const { opened, heartbeats } = this.session;
     if (opened === undefined || this.port === undefined) return;
     const { leader } = heartbeats;
-    this.briefed = { opened, leader, atMs: systemTime.monotonicMs() };
+    this.briefed = { opened, leader };
+    this.staleAtMs = systemTime.monotonicMs() + opened.welcome.heartbeatIntervalMs;
     this.settings ??= plainSettingsOf(this.options.addresses, this.options.security);
     const request = { hello: { ...opened.hello, held: [], stoppedHandlers: [], assistsCopies: true } };
     const briefing: Briefing = {
@@ -119,6 +123,8 @@ export class StandbyThread implements Safeguard {
   attemptStarting(attempt: GuardedAttempt, start: AttemptStart): string | undefined {
     const token = BigInt(attempt.fencingToken);
     if (!this.shared.claimToStart(token)) return BLOCKED_BEFORE_START;
+    // The handler may block before the next sweep.
+    if (start.monotonicMs >= this.staleAtMs) this.brief();
     const slot = this.freeSlots.pop() ?? this.slots.size;
     this.slots.set(attempt.fencingToken, slot);
     const { timeoutMs, killGraceMs, leaseMs } = attempt;

@@ -3,7 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { parentPort, type MessagePort } from 'node:worker_threads';
 import { standardError } from '@synod/observability/standard-streams';
-import { systemTime } from '../../../../system-time.js';
+import { workerTimers } from '../../../../system-time.js';
 import type { Briefing, ThreadData, ThreadEvent } from '../messages.js';
 import { sharedClockMs } from '../shared-clock.js';
 import { SharedState } from '../shared-state.js';
@@ -50,7 +50,7 @@ function watch({ workerId, incarnation, maxBlockedMs, clockOffsetMs, sharedBuffe
     { workerId, incarnation, maxBlockedMs },
     {
       clock: { monotonicMs: () => process.uptime() * 1_000 - uptimeOffsetMs, wallMs: () => Date.now() },
-      timers: systemTime,
+      timers: workerTimers,
       shared: new SharedState(sharedBuffer),
       open: (call) => openGrpcStream(catchingErrors(call, port)),
       post: (event) => port.postMessage(event),

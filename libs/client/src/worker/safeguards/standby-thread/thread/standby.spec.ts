@@ -163,6 +163,17 @@ describe('the standby thread', () => {
     expect([bench.heartbeats, bench.requests]).toEqual([[], []]);
   });
 
+  it('neither pings a worker without attempts, nor counts its idle time towards a later block', () => {
+    const bench = new Bench();
+    bench.shared.holdsAttempts = false;
+    bench.block(2 * MAX_BLOCKED_MS);
+    expect(bench.events).toEqual([]);
+    bench.shared.holdsAttempts = true;
+    bench.block(300);
+    expect(bench.heartbeats).toHaveLength(1);
+    expect([bench.session, bench.warnings]).toEqual([undefined, []]);
+  });
+
   it('sends heartbeats through short blocks in a row without taking the session, and stops after them', () => {
     const bench = new Bench();
     for (let blocks = 0; blocks < 10; blocks += 1) {

@@ -91,7 +91,8 @@ export class Standby {
     const { clock, shared, post } = this.modules;
     const nowMs = clock.monotonicMs();
     const pulses = shared.pulses;
-    if (pulses === this.pulses) {
+    // A block counts only while the worker has attempts, because there is no lease to keep without them.
+    if (pulses === this.pulses && shared.holdsAttempts) {
       if (this.blockedMs === 0) post({ type: 'ping' });
       this.blockedMs += Math.min(nowMs - this.checkedAtMs, MAX_CHECK_GAP_MS);
     } else {
@@ -103,7 +104,7 @@ export class Standby {
       this.session = undefined;
     }
     this.checkedAtMs = nowMs;
-    if (this.blockedMs >= HEARTBEATS_AFTER_MS && shared.holdsAttempts) this.standIn(nowMs);
+    if (this.blockedMs >= HEARTBEATS_AFTER_MS) this.standIn(nowMs);
     else if (nowMs >= (this.heartbeatsUntilMs ?? Infinity)) this.stopHeartbeats();
   }
 
