@@ -10,6 +10,7 @@ import { ownEnv } from '../harness/processes.js';
 import { tokenCluster } from '../harness/token-cluster.js';
 import { ROOT, runToEnd, until, untilPasses, type LocalCluster } from '../index.js';
 import { testBulkCalls } from './bullmq-bulk.spec-support.js';
+import { testCounts } from './bullmq-counts.spec-support.js';
 import { testDifferences } from './bullmq-differences.spec-support.js';
 import { testKeptWork } from './bullmq-kept-work.spec-support.js';
 import { testLimitKeys } from './bullmq-limit-keys.spec-support.js';
@@ -1018,6 +1019,8 @@ describe('BullMQ on a cluster that requires tokens', () => {
     },
     open,
   });
+
+  testCounts({ queue: () => queue, open });
 
   testKeptWork({
     addresses: () => cluster.addresses,

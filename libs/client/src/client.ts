@@ -82,6 +82,7 @@ import type { JobProgress, ProgressOptions } from './output/progress.js';
 import { Definitions } from './admin/definitions.js';
 import { LimitsClient } from './admin/limits.js';
 import { QueuesClient } from './admin/queues.js';
+import { StepReads } from './step-reads.js';
 import { Schedules } from './schedules/schedules.js';
 import { Secrets } from './admin/secrets.js';
 import { signalJob, type SignalOptions } from './jobs/signals.js';
@@ -290,6 +291,8 @@ export class SynodClient {
   readonly access: AccessClient;
   /** Single sign-on: providers, their rules, and sessions. */
   readonly sso: SsoClient;
+  /** @internal */
+  readonly steps: StepReads;
   private readonly submittedBy: string;
   private readonly checkAnswer: typeof refuseOwnDuplicate;
   private readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
@@ -333,6 +336,7 @@ export class SynodClient {
     this.limits = new LimitsClient(this.calls);
     this.access = new AccessClient(this.calls);
     this.sso = new SsoClient(this.calls);
+    this.steps = new StepReads(this.calls);
   }
 
   /**

@@ -193,6 +193,7 @@ export type {
   ScheduleTiming,
   OnRequest,
   ChangeWarnings,
+  ScheduleFilter,
   SetScheduleResult,
   TriggerResult,
   WebhookDelivery,

@@ -264,3 +264,6 @@ export { comparePodOrders, firstWaitingPods } from './workers/pod-orders.js';
 export { podSyncFromWire } from './workers/pods.js';
 export type { ObservedPod, PodSync } from './workers/pods.js';
 export { AMOUNT_MAX, CPUS_MAX } from './specs/demands.js';
+export type { ScheduleFilter } from './schedules/schedules.js';
+export { countWaitingStepsFromWire, listWaitingStepsFromWire } from './workflows/waiting-steps.js';
+export type { WaitingStepsFilter, WaitingStepsQuery } from './workflows/waiting-steps.js';

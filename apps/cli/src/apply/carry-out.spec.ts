@@ -10,11 +10,9 @@ it.each([
   'apply says whether a schedule starts paused, and when it is due (%s, paused: %s)',
   async (action, paused, expected) => {
     const notes: string[] = [];
-    const schedules = {
-      get: () => Promise.resolve({ spec: { timing: { everyMs: 1_000 } } }),
-      preview: () => Promise.resolve([0]),
-    };
-    const client = { definitions: { apply: () => Promise.resolve({}) }, schedules };
+    const nextTimes = { nominalMs: [0], timeZone: 'UTC', paused: false };
+    // The client has no other method, so any further request would fail the test.
+    const client = { definitions: { apply: () => Promise.resolve({ nextTimes }) } };
     const session = { client, note: (text: string) => notes.push(text) } as unknown as CliSession;
     const change = { kind: 'schedule', name: 's', action, source: { definition: { name: 's', paused } } };
     await carryOut(session, { changes: [change as unknown as PlannedChange], leftOutJobs: 0 });

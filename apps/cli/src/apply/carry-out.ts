@@ -2,7 +2,7 @@ import { SynodClientError, type AppliedDefinition, type JobSpec } from '@synod/c
 import { CliError, EXIT } from '../errors/failure.js';
 import { uploadBundles } from '../files/upload.js';
 import { webhookKeyText } from '../output/webhook-text.js';
-import { noteNextTimes } from '../schedule-options/next-times.js';
+import { nextTimesText } from '../schedule-options/next-times.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 import { lineAbout, problemLines, titleOf, type Plan, type PlannedChange } from './plan.js';
@@ -32,7 +32,7 @@ export async function carryOut(session: CliSession, plan: Plan, set = ''): Promi
   await uploadBundles(session.client, changes.flatMap(jobsToSend));
   const generatedKeys = new Map<string, string>();
   for (const [index, change] of changes.entries()) {
-    const { generatedKey } = await makeChange(session, change, set).catch((error: unknown) => {
+    const { generatedKey, nextTimes } = await makeChange(session, change, set).catch((error: unknown) => {
       const done = `${index} of ${counted(changes.length, 'change', 'changes')}`;
       session.note(`stopped at ${titleOf(change)}, after ${done}; repeat the command to go on`);
       throw explained(error, change);
@@ -44,7 +44,7 @@ export async function carryOut(session: CliSession, plan: Plan, set = ''): Promi
       session.note(keyText(change, generatedKey));
     }
     const isSet = change.action === 'create' || change.action === 'update';
-    if (change.kind === 'schedule' && isSet) await noteNextTimes(session, change.name);
+    if (nextTimes !== undefined && isSet) session.note(nextTimesText(change.name, nextTimes));
   }
   return generatedKeys;
 }

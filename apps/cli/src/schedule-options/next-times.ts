@@ -1,4 +1,4 @@
-import { SynodClientError } from '@synod/client';
+import { SynodClientError, type AppliedDefinition } from '@synod/client';
 import { timeInZone } from '../output/schedule-text.js';
 import type { CliSession } from '../session/session.js';
 import { zoneOf } from './schedule-options.js';
@@ -16,13 +16,19 @@ export async function noteNextTimes(session: CliSession, scheduleId: string): Pr
   try {
     const { spec, paused } = await schedules.get(scheduleId, { deadlineMs: DEADLINE_MS });
     if ('onRequest' in spec.timing) return;
-    const zone = zoneOf(spec.timing);
-    const timesMs = await schedules.preview(scheduleId, { count: SHOWN_TIMES, deadlineMs: DEADLINE_MS });
-    const times = timesMs.map((timeMs) => timeInZone(timeMs, zone)).join(', ') || 'none';
-    session.note(`next times of ${scheduleId} (${zone})${paused ? ', once it is resumed' : ''}: ${times}`);
+    const nominalMs = await schedules.preview(scheduleId, { count: SHOWN_TIMES, deadlineMs: DEADLINE_MS });
+    session.note(nextTimesText(scheduleId, { nominalMs, timeZone: zoneOf(spec.timing), paused }));
   } catch (error) {
     // A script would take a failure of the command to mean that the schedule is unchanged.
     if (!(error instanceof SynodClientError)) throw error;
     session.note(`the next times of ${scheduleId} could not be read; see: synod schedule preview ${scheduleId}`);
   }
+}
+
+export function nextTimesText(
+  scheduleId: string,
+  { nominalMs, timeZone, paused }: NonNullable<AppliedDefinition['nextTimes']>,
+): string {
+  const times = nominalMs.map((timeMs) => timeInZone(timeMs, timeZone)).join(', ') || 'none';
+  return `next times of ${scheduleId} (${timeZone})${paused ? ', once it is resumed' : ''}: ${times}`;
 }

@@ -181,6 +181,9 @@ export class FakeCluster {
       }),
       getJobTimeline: unary(async () => ({})),
       getTaskMap: unary(async () => ({})),
+      getStepNeeds: unary(async () => ({})),
+      countWaitingSteps: unary(async () => ({})),
+      listWaitingSteps: unary(async () => ({})),
       listStuckJobs: unary(async () => ({})),
       ...JOB_SET_ANSWERS,
       getJobLines: unary(async () => {

@@ -13,11 +13,17 @@ import { useSchedules } from './use-schedules.js';
 const VIEWS = { '': 'List', graph: 'Graph' };
 
 export function SchedulesPage() {
-  const live = useSchedules();
+  const queue = parameter('queue');
+  const live = useSchedules({}, queue);
   const view = parameter('view') === 'graph' ? 'graph' : '';
   const actions = (
     <>
-      <Choice label="View" options={VIEWS} value={view} set={(to) => navigate(withQuery('/schedules', { view: to }))} />
+      <Choice
+        label="View"
+        options={VIEWS}
+        value={view}
+        set={(to) => navigate(withQuery('/schedules', { view: to, queue }))}
+      />
       {may('setSchedule') && (
         <DialogButton class="primary" dialog={<ScheduleEditor />}>
           New schedule
@@ -26,7 +32,7 @@ export function SchedulesPage() {
     </>
   );
   return (
-    <Page title="Schedules" actions={actions}>
+    <Page title={queue ? `Schedules of the queue ${queue}` : 'Schedules'} actions={actions}>
       <Loaded from={live}>
         {(all) =>
           view === 'graph' ? (
@@ -34,7 +40,7 @@ export function SchedulesPage() {
           ) : (
             <>
               <ScheduleTable schedules={all} />
-              {all.length > 0 && <Timelines />}
+              {all.length > 0 && !queue && <Timelines />}
             </>
           )
         }

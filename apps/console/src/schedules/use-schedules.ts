@@ -5,17 +5,18 @@ import type { Pace } from '../live/pacer.js';
 import { useLive, type Live } from '../live/use-live.js';
 
 /**
- * Loads all schedules, not just the first page. The console points out overdue schedules, and those can be on any page.
+ * Loads all schedules, or all of one queue, and not just the first page. The console points out overdue schedules, and
+ * those can be on any page.
  */
-export function useSchedules(pace: Partial<Pace> = {}): Live<Schedule[]> {
-  return useLive('schedules', ['schedules'], { ...pace, load: loadAll });
+export function useSchedules(pace: Partial<Pace> = {}, queue = ''): Live<Schedule[]> {
+  return useLive(`schedules ${queue}`, ['schedules'], { ...pace, load: (stop) => loadAll(queue, stop) });
 }
 
-async function loadAll(stop: AbortSignal): Promise<Schedule[]> {
+async function loadAll(queue: string, stop: AbortSignal): Promise<Schedule[]> {
   const all: Schedule[] = [];
   let pageToken = '';
   do {
-    const page = await read<ScheduleList>(withQuery('/v1/schedules', { pageSize: 1_000, pageToken }), stop);
+    const page = await read<ScheduleList>(withQuery('/v1/schedules', { queue, pageSize: 1_000, pageToken }), stop);
     all.push(...page.schedules);
     pageToken = page.nextPageToken;
   } while (pageToken !== '');

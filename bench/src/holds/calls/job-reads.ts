@@ -45,6 +45,13 @@ export const JOB_READ_CALLS = {
 
   GetTaskMap: ({ send, largeJobs }) => send('an array', { jobId: largeJobs['an array'] }),
 
+  GetStepNeeds: ({ send, largeJobs }) =>
+    send('a running workflow', { jobId: largeJobs['a running workflow'], step: 'step-0' }),
+
+  CountWaitingSteps: ({ send }) => send('a queue', { queue: 'default' }),
+
+  ListWaitingSteps: ({ send }) => send('a full page', { queue: 'default', pageSize: PAGE_MAX_JOBS }),
+
   ListStuckJobs: ({ send }) => send('all', {}),
 
   async PlanJobs({ send, sizes }) {

@@ -21,7 +21,10 @@ export const SCHEDULE_CALLS = {
     for (const scheduleId of [DAILY, HOURLY]) await send(scheduleId, { scheduleId });
   },
 
-  ListSchedules: ({ send }) => send('a full page', { pageSize: 1_000 }),
+  async ListSchedules({ send }) {
+    await send('a full page', { pageSize: 1_000 });
+    await send('a count', { pageSize: 1, prefix: '' });
+  },
 
   async PreviewSchedule({ send }) {
     await send('working days', { scheduleId: scheduleIdAt(0), count: 1_000 });

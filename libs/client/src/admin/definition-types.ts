@@ -75,4 +75,6 @@ export interface AppliedDefinition {
   readonly change: string;
   /** The key that the call generated for the definition's webhooks, if any. The key is returned only once. */
   readonly generatedKey?: string;
+  /** For a schedule with a timing, its next three times. If it is paused, they apply once it is resumed. */
+  readonly nextTimes?: { readonly nominalMs: readonly number[]; readonly timeZone: string; readonly paused: boolean };
 }

@@ -80,17 +80,25 @@ export class Definitions {
       ...checked('ApplyDefinitionRequest', { ifRevision, force, submitter: this.submitter }),
       definition: within('definition', () => definitionToWire(definition)),
     };
-    const { change, generatedKey } = await sendSpecs(this.calls, [request.definition.schedule?.job], options, () =>
-      this.calls.change(
-        ({ definitions }, once) =>
-          callUnary(definitions, 'applyDefinition', request, {
-            ...once,
-            metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings', 'LimitSettings'),
-          }),
-        options,
-      ),
+    const { change, generatedKey, nextTimes } = await sendSpecs(
+      this.calls,
+      [request.definition.schedule?.job],
+      options,
+      () =>
+        this.calls.change(
+          ({ definitions }, once) =>
+            callUnary(definitions, 'applyDefinition', request, {
+              ...once,
+              metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings', 'LimitSettings'),
+            }),
+          options,
+        ),
     );
-    return { change, ...(generatedKey === '' ? {} : { generatedKey }) };
+    return {
+      change,
+      ...(generatedKey === '' ? {} : { generatedKey }),
+      ...(nextTimes && { nextTimes: { ...nextTimes, nominalMs: nextTimes.nominalMs.map(Number) } }),
+    };
   }
 
   /**

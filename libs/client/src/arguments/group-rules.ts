@@ -7,6 +7,7 @@ const NAME = needed('name');
 const QUEUE = needed('queue');
 const SCHEDULE_ID = needed('scheduleId');
 const AT_REVISION = { ifRevision: 'number', ...CALL } as const;
+const SCHEDULE_FILTER = options({ prefix: 'string', queue: 'string', handler: 'string', ...CALL });
 const KEYS_OPTIONS = options({ search: 'string', ...CALL });
 const PAUSE = { forMs: 'number', reason: 'string', ...CALL } as const;
 
@@ -75,8 +76,13 @@ export const BULK_CALLS = {
 } as const;
 
 export const SCHEDULE_CALLS = {
-  set: [SCHEDULE_ID, CHECKED_LATER, options({ paused: 'boolean', file: 'string', ...AT_REVISION })],
+  set: [
+    SCHEDULE_ID,
+    CHECKED_LATER,
+    options({ paused: 'boolean', file: 'string', returnSchedule: 'boolean', ...AT_REVISION }),
+  ],
   get: [SCHEDULE_ID, CALL_OPTIONS],
+  count: [SCHEDULE_FILTER],
   delete: [SCHEDULE_ID, options(AT_REVISION)],
   pause: [SCHEDULE_ID, options({ reason: 'string', ...AT_REVISION })],
   resume: [SCHEDULE_ID, options(AT_REVISION)],
@@ -94,7 +100,7 @@ export const SCHEDULE_CALLS = {
 } as const;
 
 export const SCHEDULE_ITERATORS = {
-  list: [CALL_OPTIONS],
+  list: [SCHEDULE_FILTER],
   calendar: [optional('query', 'object'), CALL_OPTIONS],
 } as const;
 

@@ -103,6 +103,18 @@ export interface SetScheduleResult extends ChangeWarnings {
   readonly change: string;
   /** The webhook's key, if this call generated it. No other call returns the key. */
   readonly webhookKey?: string;
+  /** With the option `returnSchedule`, the schedule after the change, unless somebody has deleted it at once. */
+  readonly schedule?: Schedule;
+}
+
+/** Selects the schedules that match all of the given conditions. */
+export interface ScheduleFilter {
+  /** Only schedules whose id starts with this text. */
+  readonly prefix?: string | undefined;
+  /** Only schedules whose job is in this queue. */
+  readonly queue?: string | undefined;
+  /** Only schedules whose job has the handler with exactly this name. */
+  readonly handler?: string | undefined;
 }
 
 /** The outcome of a trigger. */

@@ -1,6 +1,7 @@
 import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import {
   ENUM_NAMES,
+  PAGE_MAX_JOBS,
   readBackfillPlan,
   readCalendarRow,
   readGetDependentsResponse,
@@ -9,7 +10,7 @@ import {
   writeBackfillScheduleRequest,
   writeTriggerScheduleRequest,
 } from '@synod/wire';
-import type { WireBackfillScheduleResponse, WireTriggerScheduleResponse } from '@synod/wire';
+import type { WireBackfillScheduleResponse, WireListSchedulesResponse, WireTriggerScheduleResponse } from '@synod/wire';
 import { rejectBadArguments, throwOnBadArguments, type MethodRules } from '../arguments/check-arguments.js';
 import { SCHEDULE_CALLS, SCHEDULE_ITERATORS } from '../arguments/group-rules.js';
 import type { CallOptions, Calls, Once } from '../connection/calls.js';
@@ -34,6 +35,7 @@ import type {
   ChangeWarnings,
   Schedule,
   ScheduleDefinition,
+  ScheduleFilter,
   ScheduleSpec,
   ScheduleTiming,
   SetScheduleResult,
@@ -53,6 +55,8 @@ export interface SetScheduleOptions extends CallOptions {
   readonly paused?: boolean;
   /** The file that defines the schedule. Stored with the schedule and its jobs, for information only. */
   readonly file?: string;
+  /** If true, the result has the schedule, which saves a call of `get`. */
+  readonly returnSchedule?: boolean;
 }
 
 export interface TriggerOptions extends CallOptions {
@@ -99,22 +103,27 @@ export class Schedules {
   async set(
     scheduleId: string,
     spec: ScheduleDefinition | ScheduleSpec,
-    { ifRevision, paused = false, file = '', ...options }: SetScheduleOptions = {},
+    { ifRevision, paused = false, file = '', returnSchedule, ...options }: SetScheduleOptions = {},
   ): Promise<SetScheduleResult> {
     const { submitter } = this;
-    const definition = { spec: scheduleSpecToWire(spec), paused, submitter, file };
+    const definition = { spec: scheduleSpecToWire(spec), paused, submitter, file, returnSchedule };
     const request = { ...atRevision(scheduleId, ifRevision), ...definition };
-    const { revision, change, webhookKey, warnings } = await sendSpecs(this.calls, [request.spec.job], options, () =>
-      this.calls.change(
-        ({ schedules }, once) =>
-          callUnary(schedules, 'setSchedule', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
-        options,
-      ),
+    const { revision, change, webhookKey, warnings, schedule } = await sendSpecs(
+      this.calls,
+      [request.spec.job],
+      options,
+      () =>
+        this.calls.change(
+          ({ schedules }, once) =>
+            callUnary(schedules, 'setSchedule', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
+          options,
+        ),
     );
     return {
       revision: Number(revision),
       change,
       ...(webhookKey === undefined ? {} : { webhookKey }),
+      ...(schedule && { schedule: scheduleFromWire(schedule) }),
       ...warningsField(warnings),
     };
   }
@@ -133,18 +142,20 @@ export class Schedules {
     return scheduleFromWire(schedule);
   }
 
-  /** Iterates over all schedules, sorted by id. Pages are fetched on demand. */
-  async *list(options: CallOptions = {}): AsyncGenerator<Schedule, void, undefined> {
-    for (let pageToken = ''; ;) {
-      const token = pageToken;
-      const page = await this.calls.withFailover(
-        ({ schedules }, once) => callUnary(schedules, 'listSchedules', { pageToken: token }, once),
-        options,
-      );
+  /** Iterates over the schedules, or over those that match a filter, sorted by id. Pages are fetched on demand. */
+  async *list(options: ScheduleFilter & CallOptions = {}): AsyncGenerator<Schedule, void, undefined> {
+    let pageToken = '';
+    do {
+      const page = await readPage(this.calls, { pageToken, pageSize: PAGE_MAX_JOBS }, options);
       yield* page.schedules.map(scheduleFromWire);
       pageToken = page.nextPageToken;
-      if (pageToken === '') return;
-    }
+    } while (pageToken !== '');
+  }
+
+  /** Counts the schedules, or those that match a filter, with one request. */
+  async count(options: ScheduleFilter & CallOptions = {}): Promise<number> {
+    const { total = 0 } = await readPage(this.calls, { pageSize: 1 }, { ...options, prefix: options.prefix ?? '' });
+    return total;
   }
 
   /** Deletes a schedule. Jobs that it has already submitted continue. */
@@ -304,6 +315,22 @@ export class Schedules {
       pageToken = page.nextPageToken;
     } while (pageToken !== '');
   }
+}
+
+/** @throws SynodClientError `unimplemented` if the coordinator has ignored the filter */
+async function readPage(
+  calls: Calls,
+  position: { readonly pageToken?: string; readonly pageSize: number },
+  { prefix, queue, handler, ...options }: ScheduleFilter & CallOptions,
+): Promise<WireListSchedulesResponse> {
+  const request = { ...position, prefix, queue, handler };
+  const page = await calls.withFailover(
+    ({ schedules }, once) => callUnary(schedules, 'listSchedules', request, once),
+    options,
+  );
+  if ((prefix ?? queue ?? handler) !== undefined && page.total === undefined)
+    throw clientError('unimplemented', "the coordinator can't filter schedules: upgrade it to version 0.9 or later");
+  return page;
 }
 
 /** Returns an error handler for a call that fires a schedule. It says how to find out an unknown outcome. */

@@ -8,6 +8,7 @@ import { isFinal } from '../types.js';
 import type {
   Schedule,
   ScheduleDefinition,
+  ScheduleFilter,
   ScheduleSpec,
   SetScheduleResult,
   TriggerResult,
@@ -31,9 +32,13 @@ export class TestSchedules {
 
   /** Replaces the methods of `client.schedules` that need no cluster. */
   replace(schedules: Schedules): void {
-    schedules.set = async (scheduleId, spec, options) => this.set(scheduleId, spec, options);
+    schedules.set = async (scheduleId, spec, options) => {
+      const result = this.set(scheduleId, spec, options);
+      return options?.returnSchedule ? { ...result, schedule: this.get(scheduleId) } : result;
+    };
     schedules.get = async (scheduleId) => this.get(scheduleId);
-    schedules.list = () => this.list();
+    schedules.list = (filter) => this.list(filter);
+    schedules.count = async (filter) => this.matching(filter).length;
     schedules.delete = async (scheduleId, options) => {
       this.delete(scheduleId, options);
       return {};
@@ -87,8 +92,16 @@ export class TestSchedules {
     return scheduleOf({ ...stored, activeJobIds });
   }
 
-  private async *list(): AsyncGenerator<Schedule, void, undefined> {
-    yield* [...this.schedules.keys()].sort().map((scheduleId) => this.get(scheduleId));
+  private async *list(filter?: ScheduleFilter): AsyncGenerator<Schedule, void, undefined> {
+    yield* this.matching(filter);
+  }
+
+  private matching({ prefix, queue, handler }: ScheduleFilter = {}): Schedule[] {
+    const ids = [...this.schedules.keys()].filter((scheduleId) => scheduleId.startsWith(prefix ?? '')).sort();
+    return ids
+      .map((scheduleId) => this.get(scheduleId))
+      .filter(({ spec }) => !queue || (spec.job.queue || 'default') === queue)
+      .filter(({ spec }) => !handler || spec.job.handler?.handler === handler);
   }
 
   private delete(scheduleId: string, { ifRevision }: RevisionOptions = {}): void {

@@ -52,6 +52,7 @@ import { readParameters, refuseParameters, requireDefaults } from '../workflows/
 import { enumValue } from '../validation/reader.js';
 import { readWhen, hasTiming, isOnRequest, readOnRequestZone, refuseTimedSettings } from './schedule-timing.js';
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
+import { FILTER_VALUE_RULE } from '../jobs/job-filter.js';
 import { fitsReply, withoutSteps } from '../jobs/reply-sizes.js';
 import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from '../validation/rules.js';
 import { shown, Violations } from '../validation/violations.js';
@@ -373,9 +374,21 @@ export function scheduleIdFromWire(request: { readonly scheduleId: string }): st
   return scheduleId;
 }
 
-export function listSchedulesFromWire(request: { readonly pageSize: number; readonly pageToken: string }): {
+/** Selects the schedules that match all of the given conditions. */
+export interface ScheduleFilter {
+  /** The start of the schedule's id. */
+  readonly prefix?: string | undefined;
+  readonly queue?: string | undefined;
+  readonly handler?: string | undefined;
+}
+
+export function listSchedulesFromWire(
+  request: ScheduleFilter & { readonly pageSize: number; readonly pageToken: string },
+): {
   readonly limit: number;
   readonly afterScheduleId: string;
+  /** Undefined if the request has no condition. */
+  readonly filter?: ScheduleFilter;
 } {
   const violations = new Violations();
   const rule = { min: 1, max: PAGE_MAX_JOBS, fallback: PAGE_DEFAULT_JOBS };
@@ -384,8 +397,15 @@ export function listSchedulesFromWire(request: { readonly pageSize: number; read
     ...SCHEDULE_ID_RULE,
     required: false,
   });
+  const { prefix, queue, handler } = request;
+  const filter = { prefix, queue, handler };
+  for (const [field, value] of Object.entries(filter)) {
+    violations.text('', field, value, FILTER_VALUE_RULE);
+    if (value === '' && field !== 'prefix') violations.add('', field, 'is empty: give a name, or leave it out');
+  }
   violations.throwIfAny();
-  return { limit, afterScheduleId };
+  const hasCondition = (prefix ?? queue ?? handler) !== undefined;
+  return { limit, afterScheduleId, ...(hasCondition && { filter }) };
 }
 
 /**

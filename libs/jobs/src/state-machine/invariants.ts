@@ -11,6 +11,7 @@ import { checkLimits } from '../features/limits/limit-invariants.js';
 import { checkQueues, countWithheld } from '../features/queues/queue-invariants.js';
 import { scheduleIdOf } from '../model/records/jobs/job-filter.js';
 import { needsAttention } from '../model/records/jobs/needs-attention.js';
+import { dependentStepQueues } from '../model/records/workflows/step-graph.js';
 import { isIndexed, isUnfinishedQuietTask } from '../model/tables/jobs/job-index.js';
 import { isAssignedFirst } from '../model/storage/ordered-jobs.js';
 import type { JobList } from '../model/storage/job-list.js';
@@ -108,6 +109,7 @@ function checkIndex({ jobs }: JobsState): void {
     quietTasks: 0,
     signalWaits: 0,
     attention: 0,
+    stepQueues: 0,
   };
   for (const job of jobs.values()) {
     const isChild = job.part !== undefined;
@@ -125,6 +127,14 @@ function checkIndex({ jobs }: JobsState): void {
       () => job.jobId,
     );
     expected.attention += needsAttention(job) ? 1 : 0;
+    for (const queue of isChild ? [] : dependentStepQueues(job.specWithoutPackedPayload)) {
+      assert(
+        jobs.index.stepQueues.of(queue).has(job.handle),
+        "J13 a workflow is found by its steps' queues",
+        () => job.jobId,
+      );
+      expected.stepQueues += 1;
+    }
     if (!isIndexed(job)) continue;
     const workerIds = new Set(job.attempts.map(({ workerId }) => workerId));
     const isFound = (list: JobList): boolean => list.has(job.handle);
@@ -154,6 +164,7 @@ function checkIndex({ jobs }: JobsState): void {
     quietTasks: quietTasks.size,
     signalWaits: signalWaits.size,
     attention: attention.size,
+    stepQueues: jobs.index.stepQueues.count,
   };
   const isExact = Object.entries(expected).every(([name, count]) => found[name as keyof typeof found] === count);
   assert(isExact, 'J13 the index holds nothing else', () => JSON.stringify({ expected, found }));

@@ -25,6 +25,7 @@ import type { Omission } from '../features/backup/begin-hold.js';
 import type { DeletionsView } from '../model/tables/deletion-table.js';
 import type { Hold } from '../model/tables/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedules/schedule.js';
+import type { ScheduledSpec } from '../model/tables/schedules/schedule-table.js';
 import type { IsolationView } from '../services/placement/isolation.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import type { RefillsView } from '../features/jobs/refill.js';
@@ -252,6 +253,8 @@ export interface JobsView {
   scheduleIds(): IterableIterator<string>;
   /** Lists schedules sorted by id, starting after `afterScheduleId`. An empty id starts at the first schedule. */
   listSchedules(afterScheduleId: string, limit: number): readonly ScheduleRecord[];
+  /** Returns the schedules whose id starts with `prefix`, sorted by id. That costs much less than their records. */
+  schedulesWithPrefix(prefix: string): readonly ScheduledSpec[];
   /**
    * Returns the unfinished jobs that a schedule created. Works even if the schedule has been deleted. Each list has
    * the oldest `limit` jobs, or by default as many as fit into a reply.

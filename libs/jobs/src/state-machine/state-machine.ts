@@ -90,6 +90,7 @@ import { awaitedHandler, handlersInTheWay } from '../life-cycle/stopped-handlers
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import { keyOf as keyOfWrite } from '../features/writes/apply-write.js';
 import { changedJobIdsOf } from '../features/writes/changed-jobs.js';
+import type { ScheduledSpec } from '../model/tables/schedules/schedule-table.js';
 import { keptJobsView } from '../features/deletion/kept-jobs-view.js';
 import { TransitionChecker } from '../life-cycle/transition-checker.js';
 import type { TransitionListener } from '../life-cycle/transition-checker.js';
@@ -571,6 +572,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   listSchedules(afterScheduleId: string, limit: number): readonly ScheduleRecord[] {
     return this.state.schedules.list(afterScheduleId, limit);
+  }
+
+  schedulesWithPrefix(prefix: string): readonly ScheduledSpec[] {
+    return this.state.schedules.withPrefix(prefix);
   }
 
   jobOfDelivery(scheduleId: string, fingerprints: readonly string[], nowMs: number): JobId | undefined {

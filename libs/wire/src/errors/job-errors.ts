@@ -112,8 +112,8 @@ export const JOB_ERRORS = {
   NOT_A_WORKFLOW: {
     status: 'FAILED_PRECONDITION',
     retry: 'no',
-    meaning: 'A timeline was requested for a job that is not a workflow.',
-    action: 'Get the job itself to see when it ran.',
+    meaning: 'A timeline or the needs of a step were requested for a job that is not a workflow.',
+    action: 'Name a workflow, or get the job itself to see when it ran.',
   },
   NOT_AN_ARRAY: {
     status: 'FAILED_PRECONDITION',

@@ -37,6 +37,8 @@ import type { CleanUp as _synod_v1_CleanUp, CleanUp__Output as _synod_v1_CleanUp
 import type { ClusterServiceClient as _synod_v1_ClusterServiceClient, ClusterServiceDefinition as _synod_v1_ClusterServiceDefinition } from './synod/v1/ClusterService.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from './synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from './synod/v1/CountJobsResponse.js';
+import type { CountWaitingStepsRequest as _synod_v1_CountWaitingStepsRequest, CountWaitingStepsRequest__Output as _synod_v1_CountWaitingStepsRequest__Output } from './synod/v1/CountWaitingStepsRequest.js';
+import type { CountWaitingStepsResponse as _synod_v1_CountWaitingStepsResponse, CountWaitingStepsResponse__Output as _synod_v1_CountWaitingStepsResponse__Output } from './synod/v1/CountWaitingStepsResponse.js';
 import type { DegradedComponent as _synod_v1_DegradedComponent, DegradedComponent__Output as _synod_v1_DegradedComponent__Output } from './synod/v1/DegradedComponent.js';
 import type { DeleteJobRequest as _synod_v1_DeleteJobRequest, DeleteJobRequest__Output as _synod_v1_DeleteJobRequest__Output } from './synod/v1/DeleteJobRequest.js';
 import type { DeleteJobResponse as _synod_v1_DeleteJobResponse, DeleteJobResponse__Output as _synod_v1_DeleteJobResponse__Output } from './synod/v1/DeleteJobResponse.js';
@@ -66,6 +68,8 @@ import type { GetStampRequest as _synod_v1_GetStampRequest, GetStampRequest__Out
 import type { GetStampResponse as _synod_v1_GetStampResponse, GetStampResponse__Output as _synod_v1_GetStampResponse__Output } from './synod/v1/GetStampResponse.js';
 import type { GetStatsRequest as _synod_v1_GetStatsRequest, GetStatsRequest__Output as _synod_v1_GetStatsRequest__Output } from './synod/v1/GetStatsRequest.js';
 import type { GetStatsResponse as _synod_v1_GetStatsResponse, GetStatsResponse__Output as _synod_v1_GetStatsResponse__Output } from './synod/v1/GetStatsResponse.js';
+import type { GetStepNeedsRequest as _synod_v1_GetStepNeedsRequest, GetStepNeedsRequest__Output as _synod_v1_GetStepNeedsRequest__Output } from './synod/v1/GetStepNeedsRequest.js';
+import type { GetStepNeedsResponse as _synod_v1_GetStepNeedsResponse, GetStepNeedsResponse__Output as _synod_v1_GetStepNeedsResponse__Output } from './synod/v1/GetStepNeedsResponse.js';
 import type { GetTaskMapRequest as _synod_v1_GetTaskMapRequest, GetTaskMapRequest__Output as _synod_v1_GetTaskMapRequest__Output } from './synod/v1/GetTaskMapRequest.js';
 import type { GetTaskMapResponse as _synod_v1_GetTaskMapResponse, GetTaskMapResponse__Output as _synod_v1_GetTaskMapResponse__Output } from './synod/v1/GetTaskMapResponse.js';
 import type { GetWorkerRequest as _synod_v1_GetWorkerRequest, GetWorkerRequest__Output as _synod_v1_GetWorkerRequest__Output } from './synod/v1/GetWorkerRequest.js';
@@ -106,6 +110,8 @@ import type { ListJobsRequest as _synod_v1_ListJobsRequest, ListJobsRequest__Out
 import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__Output as _synod_v1_ListJobsResponse__Output } from './synod/v1/ListJobsResponse.js';
 import type { ListStuckJobsRequest as _synod_v1_ListStuckJobsRequest, ListStuckJobsRequest__Output as _synod_v1_ListStuckJobsRequest__Output } from './synod/v1/ListStuckJobsRequest.js';
 import type { ListStuckJobsResponse as _synod_v1_ListStuckJobsResponse, ListStuckJobsResponse__Output as _synod_v1_ListStuckJobsResponse__Output } from './synod/v1/ListStuckJobsResponse.js';
+import type { ListWaitingStepsRequest as _synod_v1_ListWaitingStepsRequest, ListWaitingStepsRequest__Output as _synod_v1_ListWaitingStepsRequest__Output } from './synod/v1/ListWaitingStepsRequest.js';
+import type { ListWaitingStepsResponse as _synod_v1_ListWaitingStepsResponse, ListWaitingStepsResponse__Output as _synod_v1_ListWaitingStepsResponse__Output } from './synod/v1/ListWaitingStepsResponse.js';
 import type { ListWorkersRequest as _synod_v1_ListWorkersRequest, ListWorkersRequest__Output as _synod_v1_ListWorkersRequest__Output } from './synod/v1/ListWorkersRequest.js';
 import type { ListWorkersResponse as _synod_v1_ListWorkersResponse, ListWorkersResponse__Output as _synod_v1_ListWorkersResponse__Output } from './synod/v1/ListWorkersResponse.js';
 import type { LogLine as _synod_v1_LogLine, LogLine__Output as _synod_v1_LogLine__Output } from './synod/v1/LogLine.js';
@@ -117,6 +123,7 @@ import type { MakeBackupResponse as _synod_v1_MakeBackupResponse, MakeBackupResp
 import type { Member as _synod_v1_Member, Member__Output as _synod_v1_Member__Output } from './synod/v1/Member.js';
 import type { MemberValueStore as _synod_v1_MemberValueStore, MemberValueStore__Output as _synod_v1_MemberValueStore__Output } from './synod/v1/MemberValueStore.js';
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
+import type { NeededSteps as _synod_v1_NeededSteps, NeededSteps__Output as _synod_v1_NeededSteps__Output } from './synod/v1/NeededSteps.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
 import type { ObservedPod as _synod_v1_ObservedPod, ObservedPod__Output as _synod_v1_ObservedPod__Output } from './synod/v1/ObservedPod.js';
 import type { Outdated as _synod_v1_Outdated, Outdated__Output as _synod_v1_Outdated__Output } from './synod/v1/Outdated.js';
@@ -279,6 +286,8 @@ export interface ProtoGrpcType {
       ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
+      CountWaitingStepsRequest: MessageTypeDefinition<_synod_v1_CountWaitingStepsRequest, _synod_v1_CountWaitingStepsRequest__Output>
+      CountWaitingStepsResponse: MessageTypeDefinition<_synod_v1_CountWaitingStepsResponse, _synod_v1_CountWaitingStepsResponse__Output>
       DegradedComponent: MessageTypeDefinition<_synod_v1_DegradedComponent, _synod_v1_DegradedComponent__Output>
       DeleteJobRequest: MessageTypeDefinition<_synod_v1_DeleteJobRequest, _synod_v1_DeleteJobRequest__Output>
       DeleteJobResponse: MessageTypeDefinition<_synod_v1_DeleteJobResponse, _synod_v1_DeleteJobResponse__Output>
@@ -311,6 +320,8 @@ export interface ProtoGrpcType {
       GetStampResponse: MessageTypeDefinition<_synod_v1_GetStampResponse, _synod_v1_GetStampResponse__Output>
       GetStatsRequest: MessageTypeDefinition<_synod_v1_GetStatsRequest, _synod_v1_GetStatsRequest__Output>
       GetStatsResponse: MessageTypeDefinition<_synod_v1_GetStatsResponse, _synod_v1_GetStatsResponse__Output>
+      GetStepNeedsRequest: MessageTypeDefinition<_synod_v1_GetStepNeedsRequest, _synod_v1_GetStepNeedsRequest__Output>
+      GetStepNeedsResponse: MessageTypeDefinition<_synod_v1_GetStepNeedsResponse, _synod_v1_GetStepNeedsResponse__Output>
       GetTaskMapRequest: MessageTypeDefinition<_synod_v1_GetTaskMapRequest, _synod_v1_GetTaskMapRequest__Output>
       GetTaskMapResponse: MessageTypeDefinition<_synod_v1_GetTaskMapResponse, _synod_v1_GetTaskMapResponse__Output>
       GetWorkerRequest: MessageTypeDefinition<_synod_v1_GetWorkerRequest, _synod_v1_GetWorkerRequest__Output>
@@ -359,6 +370,8 @@ export interface ProtoGrpcType {
       ListJobsResponse: MessageTypeDefinition<_synod_v1_ListJobsResponse, _synod_v1_ListJobsResponse__Output>
       ListStuckJobsRequest: MessageTypeDefinition<_synod_v1_ListStuckJobsRequest, _synod_v1_ListStuckJobsRequest__Output>
       ListStuckJobsResponse: MessageTypeDefinition<_synod_v1_ListStuckJobsResponse, _synod_v1_ListStuckJobsResponse__Output>
+      ListWaitingStepsRequest: MessageTypeDefinition<_synod_v1_ListWaitingStepsRequest, _synod_v1_ListWaitingStepsRequest__Output>
+      ListWaitingStepsResponse: MessageTypeDefinition<_synod_v1_ListWaitingStepsResponse, _synod_v1_ListWaitingStepsResponse__Output>
       ListWorkersRequest: MessageTypeDefinition<_synod_v1_ListWorkersRequest, _synod_v1_ListWorkersRequest__Output>
       ListWorkersResponse: MessageTypeDefinition<_synod_v1_ListWorkersResponse, _synod_v1_ListWorkersResponse__Output>
       LogLine: MessageTypeDefinition<_synod_v1_LogLine, _synod_v1_LogLine__Output>
@@ -372,6 +385,7 @@ export interface ProtoGrpcType {
       MemberRole: EnumTypeDefinition
       MemberValueStore: MessageTypeDefinition<_synod_v1_MemberValueStore, _synod_v1_MemberValueStore__Output>
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
+      NeededSteps: MessageTypeDefinition<_synod_v1_NeededSteps, _synod_v1_NeededSteps__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
       ObservedPod: MessageTypeDefinition<_synod_v1_ObservedPod, _synod_v1_ObservedPod__Output>
       Outdated: MessageTypeDefinition<_synod_v1_Outdated, _synod_v1_Outdated__Output>

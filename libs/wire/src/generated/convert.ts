@@ -4122,6 +4122,7 @@ export interface GivenSetScheduleRequest {
   readonly paused?: boolean | undefined;
   readonly submitter?: string | undefined;
   readonly file?: string | undefined;
+  readonly returnSchedule?: boolean | undefined;
 }
 
 export function writeSetScheduleRequest(given: GivenSetScheduleRequest): WireSetScheduleRequestInput {
@@ -4132,6 +4133,7 @@ export function writeSetScheduleRequest(given: GivenSetScheduleRequest): WireSet
     paused: given.paused,
     submitter: given.submitter,
     file: given.file,
+    returnSchedule: given.returnSchedule,
   };
 }
 

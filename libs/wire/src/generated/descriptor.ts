@@ -5051,6 +5051,11 @@ const schema: unknown = {
                   "oneof": [
                     "ifRevision"
                   ]
+                },
+                "_returnSchedule": {
+                  "oneof": [
+                    "returnSchedule"
+                  ]
                 }
               },
               "fields": {
@@ -5080,6 +5085,13 @@ const schema: unknown = {
                 "file": {
                   "type": "string",
                   "id": 6
+                },
+                "returnSchedule": {
+                  "type": "bool",
+                  "id": 540,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -5111,6 +5123,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 190
+                },
+                "schedule": {
+                  "type": "Schedule",
+                  "id": 540
                 }
               }
             },
@@ -5131,6 +5147,23 @@ const schema: unknown = {
               }
             },
             "ListSchedulesRequest": {
+              "oneofs": {
+                "_prefix": {
+                  "oneof": [
+                    "prefix"
+                  ]
+                },
+                "_queue": {
+                  "oneof": [
+                    "queue"
+                  ]
+                },
+                "_handler": {
+                  "oneof": [
+                    "handler"
+                  ]
+                }
+              },
               "fields": {
                 "pageSize": {
                   "type": "uint32",
@@ -5139,10 +5172,38 @@ const schema: unknown = {
                 "pageToken": {
                   "type": "string",
                   "id": 2
+                },
+                "prefix": {
+                  "type": "string",
+                  "id": 540,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "queue": {
+                  "type": "string",
+                  "id": 541,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "handler": {
+                  "type": "string",
+                  "id": 542,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
             "ListSchedulesResponse": {
+              "oneofs": {
+                "_total": {
+                  "oneof": [
+                    "total"
+                  ]
+                }
+              },
               "fields": {
                 "schedules": {
                   "rule": "repeated",
@@ -5152,6 +5213,13 @@ const schema: unknown = {
                 "nextPageToken": {
                   "type": "string",
                   "id": 2
+                },
+                "total": {
+                  "type": "uint32",
+                  "id": 540,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -7892,6 +7960,18 @@ const schema: unknown = {
                   "requestType": "GetTaskMapRequest",
                   "responseType": "GetTaskMapResponse"
                 },
+                "GetStepNeeds": {
+                  "requestType": "GetStepNeedsRequest",
+                  "responseType": "GetStepNeedsResponse"
+                },
+                "CountWaitingSteps": {
+                  "requestType": "CountWaitingStepsRequest",
+                  "responseType": "CountWaitingStepsResponse"
+                },
+                "ListWaitingSteps": {
+                  "requestType": "ListWaitingStepsRequest",
+                  "responseType": "ListWaitingStepsResponse"
+                },
                 "ListStuckJobs": {
                   "requestType": "ListStuckJobsRequest",
                   "responseType": "ListStuckJobsResponse"
@@ -10342,6 +10422,112 @@ const schema: unknown = {
                 }
               }
             },
+            "GetStepNeedsRequest": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "step": {
+                  "type": "string",
+                  "id": 2
+                },
+                "namedStates": {
+                  "rule": "repeated",
+                  "type": "PartState",
+                  "id": 3
+                }
+              }
+            },
+            "GetStepNeedsResponse": {
+              "fields": {
+                "groups": {
+                  "rule": "repeated",
+                  "type": "NeededSteps",
+                  "id": 1
+                }
+              }
+            },
+            "NeededSteps": {
+              "fields": {
+                "state": {
+                  "type": "PartState",
+                  "id": 1
+                },
+                "count": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "names": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "CountWaitingStepsRequest": {
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                },
+                "labels": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "CountWaitingStepsResponse": {
+              "fields": {
+                "total": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "ListWaitingStepsRequest": {
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                },
+                "labels": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 2
+                },
+                "oldestFirst": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 5
+                },
+                "offset": {
+                  "type": "uint32",
+                  "id": 6
+                }
+              }
+            },
+            "ListWaitingStepsResponse": {
+              "fields": {
+                "jobIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
             "ListStuckJobsRequest": {
               "fields": {}
             },
@@ -11769,6 +11955,27 @@ const schema: unknown = {
                 "generatedKey": {
                   "type": "string",
                   "id": 2
+                },
+                "nextTimes": {
+                  "type": "NextTimes",
+                  "id": 540
+                }
+              }
+            },
+            "NextTimes": {
+              "fields": {
+                "nominalMs": {
+                  "rule": "repeated",
+                  "type": "int64",
+                  "id": 1
+                },
+                "timeZone": {
+                  "type": "string",
+                  "id": 2
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 3
                 }
               }
             },

@@ -331,6 +331,13 @@ export type { AttemptTimes as WireAttemptTimesInput, AttemptTimes__Output as Wir
 export type { GetTaskMapRequest as WireGetTaskMapRequestInput, GetTaskMapRequest__Output as WireGetTaskMapRequest } from './synod/v1/GetTaskMapRequest.js';
 export type { GetTaskMapResponse as WireGetTaskMapResponseInput, GetTaskMapResponse__Output as WireGetTaskMapResponse } from './synod/v1/GetTaskMapResponse.js';
 export type { TaskRange as WireTaskRangeInput, TaskRange__Output as WireTaskRange } from './synod/v1/TaskRange.js';
+export type { GetStepNeedsRequest as WireGetStepNeedsRequestInput, GetStepNeedsRequest__Output as WireGetStepNeedsRequest } from './synod/v1/GetStepNeedsRequest.js';
+export type { GetStepNeedsResponse as WireGetStepNeedsResponseInput, GetStepNeedsResponse__Output as WireGetStepNeedsResponse } from './synod/v1/GetStepNeedsResponse.js';
+export type { NeededSteps as WireNeededStepsInput, NeededSteps__Output as WireNeededSteps } from './synod/v1/NeededSteps.js';
+export type { CountWaitingStepsRequest as WireCountWaitingStepsRequestInput, CountWaitingStepsRequest__Output as WireCountWaitingStepsRequest } from './synod/v1/CountWaitingStepsRequest.js';
+export type { CountWaitingStepsResponse as WireCountWaitingStepsResponseInput, CountWaitingStepsResponse__Output as WireCountWaitingStepsResponse } from './synod/v1/CountWaitingStepsResponse.js';
+export type { ListWaitingStepsRequest as WireListWaitingStepsRequestInput, ListWaitingStepsRequest__Output as WireListWaitingStepsRequest } from './synod/v1/ListWaitingStepsRequest.js';
+export type { ListWaitingStepsResponse as WireListWaitingStepsResponseInput, ListWaitingStepsResponse__Output as WireListWaitingStepsResponse } from './synod/v1/ListWaitingStepsResponse.js';
 export type { ListStuckJobsRequest as WireListStuckJobsRequestInput, ListStuckJobsRequest__Output as WireListStuckJobsRequest } from './synod/v1/ListStuckJobsRequest.js';
 export type { ListStuckJobsResponse as WireListStuckJobsResponseInput, ListStuckJobsResponse__Output as WireListStuckJobsResponse } from './synod/v1/ListStuckJobsResponse.js';
 export type { StuckJob as WireStuckJobInput, StuckJob__Output as WireStuckJob } from './synod/v1/StuckJob.js';
@@ -394,6 +401,7 @@ export type { PlanDefinitionsResponse as WirePlanDefinitionsResponseInput, PlanD
 export type { DefinitionChange as WireDefinitionChangeInput, DefinitionChange__Output as WireDefinitionChange } from './synod/v1/DefinitionChange.js';
 export type { ApplyDefinitionRequest as WireApplyDefinitionRequestInput, ApplyDefinitionRequest__Output as WireApplyDefinitionRequest } from './synod/v1/ApplyDefinitionRequest.js';
 export type { ApplyDefinitionResponse as WireApplyDefinitionResponseInput, ApplyDefinitionResponse__Output as WireApplyDefinitionResponse } from './synod/v1/ApplyDefinitionResponse.js';
+export type { NextTimes as WireNextTimesInput, NextTimes__Output as WireNextTimes } from './synod/v1/NextTimes.js';
 export type { PruneDefinitionRequest as WirePruneDefinitionRequestInput, PruneDefinitionRequest__Output as WirePruneDefinitionRequest } from './synod/v1/PruneDefinitionRequest.js';
 export type { PruneDefinitionResponse as WirePruneDefinitionResponseInput, PruneDefinitionResponse__Output as WirePruneDefinitionResponse } from './synod/v1/PruneDefinitionResponse.js';
 export type { CheckJobFileRequest as WireCheckJobFileRequestInput, CheckJobFileRequest__Output as WireCheckJobFileRequest } from './synod/v1/CheckJobFileRequest.js';

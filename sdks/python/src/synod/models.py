@@ -3101,6 +3101,9 @@ class ScheduleChange:
     """The webhook's key, if this call generated it. No other call returns the key."""
     warnings: Sequence[str] = dataclasses.field(default_factory=list)
     """Human-readable warnings about the waiting runs that the change leaves without their day."""
+    schedule: Schedule | None = None
+    """The schedule after the change, without webhook_refusals. Set only on request, and only if the
+    schedule still exists."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -3769,6 +3772,20 @@ class AppliedDefinition:
     generated_key: str = ""
     """The key that this call generated for the definition's webhooks, or empty. The key is returned only
     once."""
+    next_times: NextTimes | None = None
+    """Set for a schedule that has a timing."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class NextTimes:
+    """When a schedule is due next."""
+
+    nominal: Sequence[dt.datetime] = dataclasses.field(default_factory=list)
+    """The next three scheduled times, or fewer if there are no more."""
+    time_zone: str = ""
+    """The time zone of the schedule's cron expression, or `UTC` for an interval."""
+    paused: bool = False
+    """True if the schedule is paused, so that the times apply only once it is resumed."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

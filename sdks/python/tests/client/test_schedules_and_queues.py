@@ -23,6 +23,8 @@ def test_the_life_of_a_schedule(client: Client, name: str) -> None:
     created = schedules.set(name, **spec)
     assert schedules.set(name, **schedules.get(name).spec).change == "unchanged"
     assert name in [schedule.schedule_id for schedule in schedules.list()]
+    assert [schedule.schedule_id for schedule in schedules.list(prefix=name, queue="default")] == [name]
+    assert (schedules.count(prefix=name), schedules.count(prefix=name, handler="other")) == (1, 0)
     assert schedules.preview(schedule_id=name, after=new_year(2090), count=2) == [new_year(2091), new_year(2092)]
 
     schedules.pause(name, reason="holiday")

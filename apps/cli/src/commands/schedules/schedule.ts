@@ -1,4 +1,4 @@
-import type { FiringDecision, Job, NotKept, Schedule } from '@synod/client';
+import type { FiringDecision, Job, NotKept, Schedule, ScheduleFilter } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
 import { checked, withExamples } from '../../flags/flags.js';
@@ -56,14 +56,24 @@ export function addScheduleCommand(root: UsageCommand, session: CliSession): voi
 }
 
 function addList(schedule: UsageCommand, session: CliSession): void {
-  const command = schedule.command('list').summary('list the schedules');
-  withExamples(command, [['synod schedule list', 'show when each schedule fires next, and how often it has fired']]);
-  addWatchFlag(command).action(async (flags: WatchFlags) => watching(session, flags, () => showSchedules(session)));
+  const command = schedule
+    .command('list')
+    .summary('list the schedules')
+    .option('--prefix <text>', 'only schedules whose id starts with this text')
+    .option('--queue <name>', 'only schedules whose job is in this queue')
+    .option('--handler <name>', 'only schedules whose job has this handler');
+  withExamples(command, [
+    ['synod schedule list', 'show when each schedule fires next, and how often it has fired'],
+    ['synod schedule list --queue reports', 'show the schedules of one queue'],
+  ]);
+  addWatchFlag(command).action(async (flags: WatchFlags & ScheduleFilter) =>
+    watching(session, flags, () => showSchedules(session, flags)),
+  );
 }
 
-async function showSchedules(session: CliSession): Promise<void> {
+async function showSchedules(session: CliSession, { prefix, queue, handler }: ScheduleFilter): Promise<void> {
   const schedules: Schedule[] = [];
-  for await (const it of session.client.schedules.list()) schedules.push(it);
+  for await (const it of session.client.schedules.list({ prefix, queue, handler })) schedules.push(it);
   const columns = [
     { title: 'schedule', value: (it: Schedule) => it.scheduleId, shrinks: true },
     { title: 'when', value: (it: Schedule) => timingText(it.spec.timing, it.spec.timeZone), shrinks: true },
@@ -79,7 +89,9 @@ async function showSchedules(session: CliSession): Promise<void> {
     { title: 'missed', value: (it: Schedule) => `${it.counts.missed}`, align: 'right' as const, dispensable: 2 },
     { title: 'last', value: lastText, dispensable: 5 },
   ];
-  await session.showList(schedules, columns, 'no schedules; make one with synod schedule create');
+  const isFiltered = (prefix ?? queue ?? handler) !== undefined;
+  const ifEmpty = isFiltered ? 'no schedules match' : 'no schedules; make one with synod schedule create';
+  await session.showList(schedules, columns, ifEmpty);
 }
 
 const next = (show: (timeMs: number | undefined) => string) => (it: Schedule) =>

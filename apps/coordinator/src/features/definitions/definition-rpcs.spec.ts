@@ -231,9 +231,13 @@ describe('a plan', () => {
 
   it('is followed by an apply that returns a generated key only once', async () => {
     expect((await applyOne(alertTo('https://h.example/a'))).generatedKey).toMatch(/^whsec_/);
-    expect(await applyOne(alertTo('https://h.example/b'))).toEqual({ change: 'updated', generatedKey: '' });
+    expect(await applyOne(alertTo('https://h.example/b'))).toEqual({
+      change: 'updated',
+      generatedKey: '',
+      nextTimes: null,
+    });
     expect((await applyOne(withHook(''))).generatedKey).not.toBe('');
-    expect(await applyOne(withHook(''))).toEqual({ change: 'unchanged', generatedKey: '' });
+    expect(await applyOne(withHook(''))).toMatchObject({ change: 'unchanged', generatedKey: '' });
   });
 });
 

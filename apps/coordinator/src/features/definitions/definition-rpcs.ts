@@ -2,6 +2,7 @@ import { applyDefinitionFromWire, planDefinitionsFromWire, pruneDefinitionFromWi
 import type { DefinitionCommand } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
+import type { WireNextTimesInput } from '@synod/wire';
 import { READ, SUBMIT } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -11,9 +12,17 @@ import { noteGeneratedKey } from '../writes/index.js';
 import { generatedKeyOf, offeredKeyOf, prepareDefinition } from './definition-command.js';
 import { planDefinitions } from './plan-definitions.js';
 import type { PlanModules } from './plan-definitions.js';
-import { proposeUnlessWaitsBreak, replyForCaller } from '../schedules/index.js';
+import {
+  nextTimes,
+  proposeUnlessWaitsBreak,
+  replyForCaller,
+  ScheduleTimes,
+  timingOfRecord,
+} from '../schedules/index.js';
 
 export type DefinitionRpcModules = PlanModules & Pick<RpcContext, 'view' | 'reads' | 'propose'>;
+
+const SHOWN_TIMES = 3;
 
 const EXAMPLE = {
   name: 'backup',
@@ -28,6 +37,14 @@ export function definitionRpcs(modules: DefinitionRpcModules) {
     checkMayChange(call, command);
     const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
     return expectReply(replyForCaller(view, call, reply), 'definitionApplied').change;
+  };
+  const times = new ScheduleTimes(view);
+  const nextTimesOf = async (scheduleId: string): Promise<WireNextTimesInput | undefined> => {
+    const record = view.schedule(scheduleId);
+    const timing = record && timingOfRecord(record.spec.timing);
+    if (record === undefined || timing === undefined) return undefined;
+    const nominalMs = await nextTimes(times.of(record), modules.wallMs(), SHOWN_TIMES);
+    return { nominalMs, timeZone: timing.kind === 'cron' ? timing.timeZone : 'UTC', paused: record.paused };
   };
   return defineRpcs({
     planDefinitions: {
@@ -70,7 +87,11 @@ export function definitionRpcs(modules: DefinitionRpcModules) {
         const changed = await (command.type === 'setSchedule'
           ? proposeUnlessWaitsBreak({ view, readPoint }, command, call, apply)
           : apply(command));
-        return { change: changed, generatedKey: generatedKeyOf(view, prepared, call) };
+        return {
+          change: changed,
+          generatedKey: generatedKeyOf(view, prepared, call),
+          nextTimes: command.type === 'setSchedule' ? await nextTimesOf(command.scheduleId) : undefined,
+        };
       }),
     },
 

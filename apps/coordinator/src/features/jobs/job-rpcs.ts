@@ -52,6 +52,7 @@ import { changeRpcs } from './change-job.js';
 import { checkFenceHandler } from './check-fence.js';
 import { withOtherValues } from './copy-values.js';
 import { countRpcs } from './count-jobs.js';
+import { waitingStepRpcs } from './waiting-steps.js';
 import { deleteRpcs } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
 import { copyOf } from './ended-jobs.js';
@@ -98,6 +99,8 @@ export interface JobRpcModules extends DeleteModules, SubmitStreamModules, Pick<
 export function jobRpcs(modules: JobRpcModules) {
   return defineRpcs({
     ...countRpcs(modules),
+
+    ...waitingStepRpcs(modules),
 
     ...bulkRpcs(modules),
 

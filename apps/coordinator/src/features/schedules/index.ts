@@ -17,6 +17,7 @@ import type { GatherWebhookRefusals } from './schedule-rpcs.js';
 export { dayTimesField } from './day-times.js';
 export { datesOf } from './run-dates.js';
 export { mayReadSchedule, replyForCaller, withoutHiddenSchedules } from './hidden-schedules.js';
+export { nextTimes } from './next-times.js';
 export { refuseDroppedFields } from './older-edits.js';
 export type { GatherWebhookRefusals } from './schedule-rpcs.js';
 export { setScheduleCommand } from './set-schedule.js';

@@ -83,6 +83,22 @@ describe('the schedule service', () => {
   });
   const every = (everyMs: number): WireScheduleSpecInput => ({ timing: { interval: { everyMs } } });
 
+  it('filters schedules by prefix, queue and handler, and counts the matches of all pages', async () => {
+    const job = { queue: 'mail', handler: { handler: 'send' } };
+    for (const id of ['mail', 'mail/a', 'mail/b', 'mail0']) await set(id, { ...NIGHTLY, job });
+    await set('mail/c', NIGHTLY);
+    const list = async (request: object) => {
+      const { schedules, total } = await callPatiently(pool.get(address), 'listSchedules', request);
+      return { ids: schedules.map(({ scheduleId }) => scheduleId), total };
+    };
+    expect(await list({ prefix: 'mail/', pageSize: 1, pageToken: 'mail/a' })).toEqual({ ids: ['mail/b'], total: 3 });
+    expect(await list({ prefix: 'mail/', handler: 'send' })).toEqual({ ids: ['mail/a', 'mail/b'], total: 2 });
+    expect(await list({ queue: 'default' })).toEqual({ ids: ['mail/c'], total: 1 });
+    expect(await list({ prefix: 'none' })).toEqual({ ids: [], total: 0 });
+    expect(await list({ prefix: '', pageSize: 1 })).toEqual({ ids: ['mail'], total: 5 });
+    expect(await refused(list({ queue: '' }))).toContain('queue');
+  });
+
   it('returns when a schedule is next due, unless it is paused, has ended, or has a timing that can’t be parsed', async () => {
     await set('nightly', cron('30 2 * * *'));
     expect(Number((await get('nightly'))?.nextNominalMs)).toBe(Date.UTC(2026, 2, 30, 0, 30));

@@ -34,6 +34,7 @@ import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
 import { downstreamModules } from './downstream-modules.js';
 import type { DownstreamSources } from './downstream-modules.js';
+import { findSchedules } from './find-schedules.js';
 import { BackfillOvertakenError } from './fire-backfill.js';
 import { replyForCaller } from './hidden-schedules.js';
 import { KeyedLock } from './keyed-lock.js';
@@ -119,7 +120,12 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         }
         const storedKey = view.schedule(command.scheduleId)?.spec.webhook?.key;
         const shownKey = storedKey === webhookKey ? webhookKey : keyOfFirstAnswer(call, storedKey);
-        return { revision, change: what, webhookKey: shownKey, warnings };
+        const response = { revision, change: what, webhookKey: shownKey, warnings };
+        if (!request.returnSchedule) return response;
+        if ((view.schedule(command.scheduleId)?.revision ?? 0) < revision) await readPoint();
+        const record = view.schedule(command.scheduleId);
+        const isShown = record !== undefined && maySeeSpec(call, record.spec.job);
+        return isShown ? { ...response, schedule: await showWhole(modules, record, call) } : response;
       }),
     },
 
@@ -139,9 +145,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
         await readPoint();
         const record = scheduleFor(call, view, scheduleId);
-        await workingMemory.beginRead(() => patienceOf(call)).count(estimateBytes(record));
-        const schedule = toWire(modules, record, view.scheduleJobs(scheduleId));
-        showValuesOfSchedule(view, schedule, call);
+        const schedule = await showWhole(modules, record, call);
         if (record.spec.webhook === undefined) return { schedule };
         const webhookRefusals = await modules.gatherWebhookRefusals?.(scheduleId, readPoint);
         return { schedule: { ...schedule, webhookRefusals } };
@@ -155,12 +159,12 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         path: '/v1/schedules',
         tag: 'schedules',
         summary: 'List schedules by id, a page at a time',
-        inQuery: ['pageSize', 'pageToken'],
+        inQuery: ['pageSize', 'pageToken', 'prefix', 'queue', 'handler'],
       },
       handler: unary(async (request, call) => {
-        const { limit, afterScheduleId } = listSchedulesFromWire(request);
+        const { limit, afterScheduleId, filter } = listSchedulesFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
-        const page = view.listSchedules(afterScheduleId, limit + 1);
+        const { records: page, total } = await findSchedules(view, filter, afterScheduleId, limit + 1, call);
         const records = leadingPage(page.slice(0, limit), estimateListed);
         const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
         const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
@@ -169,7 +173,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
           .count(visible.reduce((sum, it) => sum + estimateListed(it), 0));
         const schedules = await allToWire(modules, visible);
         for (const schedule of schedules) showValuesOfSchedule(view, schedule, call, true);
-        return { schedules, nextPageToken };
+        return { schedules, nextPageToken, total };
       }),
     },
 
@@ -346,6 +350,15 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
 
     ...workdaysRpcs(modules),
   });
+}
+
+/** Converts a schedule with its ledger and its unfinished jobs, as the caller may see it. */
+async function showWhole(modules: Modules, record: ScheduleRecord, call: CallContext): Promise<WireScheduleInput> {
+  const { view, workingMemory } = modules;
+  await workingMemory.beginRead(() => patienceOf(call)).count(estimateBytes(record));
+  const schedule = toWire(modules, record, view.scheduleJobs(record.scheduleId));
+  showValuesOfSchedule(view, schedule, call);
+  return schedule;
 }
 
 /** A list shows a schedule without its ledger. */

@@ -12,6 +12,7 @@ import { withOutdated } from '../../api/shown-outdated.js';
 import { runInSlices } from '../../kernel/slices.js';
 import type { ReadChildren } from './child-reader.js';
 import { showsItemsOf } from './display-names.js';
+import { groupNeededSteps } from './step-needs.js';
 import { listStuckJobs } from './stuck-jobs.js';
 import { mapTasks } from './task-map.js';
 import { readTimeline } from './timeline.js';
@@ -59,6 +60,24 @@ export function workflowRpcs(modules: Modules) {
         const array = await readJob(modules, jobIdFromWire(request), call);
         const showsItems = await showsItemsOf(array, modules.findJob, (spec) => maySeeSpec(call, spec));
         return { ranges: await runInSlices(mapTasks(array, request.firstIndex, request.count, showsItems)) };
+      }),
+    },
+
+    getStepNeeds: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs/{jobId}/needs',
+        tag: 'jobs',
+        summary: 'Count the steps that a workflow step needs, by state',
+        inPath: ['jobId'],
+        inQuery: ['step', 'namedStates'],
+        required: ['step'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const workflow = await readJob(modules, jobIdFromWire(request), call);
+        return { groups: groupNeededSteps(workflow, request) };
       }),
     },
 

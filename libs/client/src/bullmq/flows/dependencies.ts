@@ -1,38 +1,12 @@
 import type { DependencyOpts, IQueueBackend } from 'bullmq';
-import type { Job } from '../../index.js';
 import { warn } from '../errors.js';
-import type { Child } from '../jobs/envelope.js';
-import { findJob, getRecord, readEnvelope } from '../jobs/find.js';
 import { readJson, readResult } from '../jobs/read.js';
 import { mapInParallel, rangeOf } from '../lists.js';
 import type { Scope } from '../scope.js';
+import { countDependencies, fetchDependencies, readDependencies } from './children.js';
+import type { Dependency, FetchedDependency } from './children.js';
 
 const DEFAULT_PAGE_SIZE = 20;
-const KIND_OF_FAILURE = {
-  wait: 'unprocessed',
-  failParent: 'failed',
-  continueParent: 'ignored',
-  ignore: 'ignored',
-  removeDependency: 'removed',
-};
-
-interface Dependency extends Child {
-  readonly kind: string;
-  readonly job: Job;
-}
-
-async function readDependencies(scope: Scope, id: string): Promise<Dependency[]> {
-  const parent = await findJob(scope, id);
-  if (!parent) return [];
-  const { children = [] } = await readEnvelope(scope, parent);
-  const dependencies = await mapInParallel(children, async (child) => {
-    const job = await getRecord(scope, `${parent.parent}.${child.step}`);
-    if (!job) return [];
-    if (job.state === 'failed') return [{ job, kind: KIND_OF_FAILURE[child.onFailure], ...child }];
-    return [{ job, kind: job.state === 'succeeded' ? 'processed' : 'unprocessed', ...child }];
-  });
-  return dependencies.flat();
-}
 
 function ofKind(dependencies: readonly Dependency[], kind: string): Dependency[] {
   return dependencies.filter((dependency) => dependency.kind === kind);
@@ -42,14 +16,15 @@ function pageOf(all: Dependency[], { cursor = 0, count = DEFAULT_PAGE_SIZE }: De
   return { items: all.slice(cursor, cursor + count), next: cursor + count < all.length ? cursor + count : 0 };
 }
 
-function reasonsOf(failed: readonly Dependency[]): Record<string, string> {
+async function reasonsOf(scope: Scope, children: readonly Dependency[]): Promise<Record<string, string>> {
+  const failed = await fetchDependencies(scope, children);
   return Object.fromEntries(
     failed.map(({ key, job }) => [key, job.attempts.at(-1)?.message ?? 'the job has been removed']),
   );
 }
 
 export function dependencyMethods(scope: Scope, qualifiedName: string) {
-  async function resultText(parentId: string, { step, job }: Dependency): Promise<string> {
+  async function resultText(parentId: string, { step, job }: FetchedDependency): Promise<string> {
     const received = scope.activeJobs.find(scope.queue, parentId)?.context.resultTexts[step];
     if (received !== undefined) return received;
     if (job.attemptsNotKept)
@@ -57,7 +32,7 @@ export function dependencyMethods(scope: Scope, qualifiedName: string) {
     return readResult(scope, job);
   }
 
-  async function resultValue(parentId: string, child: Dependency): Promise<unknown> {
+  async function resultValue(parentId: string, child: FetchedDependency): Promise<unknown> {
     return JSON.parse(await resultText(parentId, child));
   }
 
@@ -70,33 +45,36 @@ export function dependencyMethods(scope: Scope, qualifiedName: string) {
         const completed = active.envelope.children?.filter(({ step }) => step in resultTexts) ?? [];
         return Object.fromEntries(completed.map(({ key, step }) => [key, resultTexts[step] ?? 'null']));
       }
-      const processed = ofKind(await readDependencies(scope, id), 'processed');
+      const processed = await fetchDependencies(scope, ofKind(await readDependencies(scope, id), 'processed'));
       return Object.fromEntries(
         await mapInParallel(processed, async (child) => [child.key, await resultText(id, child)]),
       );
     },
 
     async getIgnoredChildrenFailures(id) {
-      return reasonsOf(ofKind(await readDependencies(scope, id), 'ignored'));
+      return reasonsOf(scope, ofKind(await readDependencies(scope, id), 'ignored'));
     },
 
     async getDependencyCounts(id, kinds) {
-      const dependencies = await readDependencies(scope, id);
-      return kinds.map((kind) => ofKind(dependencies, kind).length);
+      const counts = await countDependencies(scope, id);
+      return kinds.map((kind) => counts.get(kind) ?? 0);
     },
 
     async getDependencies(id, options) {
       const dependencies = await readDependencies(scope, id);
-      const page = (kind: keyof typeof options) => pageOf(ofKind(dependencies, kind), options[kind]);
-      const values = await mapInParallel(page('processed').items, async (child): Promise<[string, unknown]> => [
+      const wantsAll = !Object.values(options).some(Boolean);
+      const page = (kind: keyof typeof options) =>
+        pageOf(wantsAll || options[kind] ? ofKind(dependencies, kind) : [], options[kind]);
+      const completed = await fetchDependencies(scope, page('processed').items);
+      const values = await mapInParallel(completed, async (child): Promise<[string, unknown]> => [
         child.key,
         await resultValue(id, child),
       ]);
       const processed = Object.fromEntries(values);
-      const ignored = reasonsOf(page('ignored').items);
+      const ignored = await reasonsOf(scope, page('ignored').items);
       const unprocessed = page('unprocessed').items.map(({ key }) => key);
       const failed = page('failed').items.map(({ key }) => key);
-      if (!Object.values(options).some(Boolean)) return { processed, ignored, unprocessed, failed };
+      if (wantsAll) return { processed, ignored, unprocessed, failed };
       return {
         ...(options.processed && { processed, nextProcessedCursor: page('processed').next }),
         ...(options.ignored && { ignored, nextIgnoredCursor: page('ignored').next }),
@@ -110,7 +88,7 @@ export function dependencyMethods(scope: Scope, qualifiedName: string) {
       const id = key.slice(qualifiedName.length + 1, key.lastIndexOf(':'));
       const isProcessed = key.endsWith(':processed');
       const all = ofKind(await readDependencies(scope, id), isProcessed ? 'processed' : 'unprocessed');
-      const page = rangeOf(all, start, end);
+      const page = await fetchDependencies(scope, rangeOf(all, start, end));
       return {
         cursor: '0',
         total: all.length,

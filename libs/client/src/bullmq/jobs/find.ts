@@ -1,5 +1,5 @@
 import type { JobState } from 'bullmq';
-import { isFinal, type Job } from '../../index.js';
+import { isFinal, type Job, type JobFilter } from '../../index.js';
 import { ifExpired, ignoring, missingJob, refuse, wrongState } from '../errors.js';
 import { ROOT_STEP, parseChildId, tokenLabelOf } from '../flows/ids.js';
 import { handlerOf, idOfKey, keyOf } from '../names.js';
@@ -18,15 +18,21 @@ export async function findJob(scope: Scope, id: string): Promise<Job | undefined
   return own && job?.jobId === own.context.jobId && isPrefetched(job) ? { ...job, state: 'running' } : job;
 }
 
-async function findRecord(scope: Scope, id: string): Promise<Job | undefined> {
+/** Like {@link findJob}, for a job that is expected to have children. It doesn't fetch their specs with its flow. */
+export function findParent(scope: Scope, id: string): Promise<Job | undefined> {
+  return findRecord(scope, id, 'summary');
+}
+
+async function findRecord(scope: Scope, id: string, view?: JobFilter['view']): Promise<Job | undefined> {
   const job = SYNOD_ID.test(id) ? await getRecord(scope, id) : undefined;
   if (job && isVisible(scope, job)) return job;
-  const holder = await findHolder(scope, id);
+  const holder = await findHolder(scope, id, view);
   if (holder?.spec.workflow) return findStep(scope, holder, ROOT_STEP);
   // A retry of the flow may have put the step back to waiting since its last job.
   const flow = holder?.parent && isFinal(holder.state) ? await getRecord(scope, holder.parent) : undefined;
   if (flow) return findStep(scope, flow, holder?.part ?? '');
-  if (holder) return isVisible(scope, holder) ? holder : undefined;
+  if (holder && !isVisible(scope, holder)) return undefined;
+  if (holder) return view === 'summary' ? getRecord(scope, holder.jobId) : holder;
   const child = parseChildId(id);
   if (!child) return undefined;
   const filter = { uniqueKey: keyOf('id', child.rootId), labels: tokenLabelOf(child.step) };
@@ -45,16 +51,24 @@ export async function requireJob(scope: Scope, id: string, command: string, stat
 }
 
 /** Returns the newest job, step or workflow that was added with this `jobId`. */
-function findHolder(scope: Scope, id: string): Promise<Job | undefined> {
-  return newestWithKey(scope, keyOf('id', id));
+function findHolder(scope: Scope, id: string, view?: JobFilter['view']): Promise<Job | undefined> {
+  return newestWithKey(scope, keyOf('id', id), view);
 }
 
-export async function newestWithKey({ client, queue }: Scope, uniqueKey: string): Promise<Job | undefined> {
-  for await (const job of client.list({ queue, uniqueKey, pageSize: 1 })) return job;
+export async function newestWithKey(
+  { client, queue }: Scope,
+  uniqueKey: string,
+  view?: JobFilter['view'],
+): Promise<Job | undefined> {
+  for await (const job of client.list({ queue, uniqueKey, pageSize: 1, ...(view && { view }) })) return job;
   return undefined;
 }
 
-export async function findStep(scope: Scope, flow: Job, step: string): Promise<Job | undefined> {
+export async function findStep(
+  scope: Scope,
+  flow: Pick<Job, 'jobId' | 'cancelRequested'>,
+  step: string,
+): Promise<Job | undefined> {
   const job = await getRecord(scope, `${flow.jobId}.${step}`);
   if (!job) return undefined;
   // A workflow cancels the steps that need a failed step. In BullMQ they go on waiting, until the child is retried.

@@ -33,7 +33,7 @@ export async function* jobsIn(
 ): AsyncGenerator<Job> {
   const { client, queue } = scope;
   const state = stateOfType(type);
-  if (state === 'waiting-children') yield* waitingParents(scope, oldestFirst);
+  if (state === 'waiting-children') yield* await waitingParents(scope, oldestFirst);
   const states = SYNOD_STATES[state];
   if (!states) return;
   if (states.includes('ready')) {
@@ -87,7 +87,10 @@ export function listMethods(scope: Scope) {
 
   async function readRange(type: string, start: number, end: number, ascending: boolean) {
     const count = start < 0 || end < 0 ? Infinity : end + 1;
-    const jobs = rangeOf(await sortedJobs(scope, type, ascending, count), start, end);
+    const jobs =
+      type === 'waiting-children' && count < Infinity
+        ? await waitingParents(scope, ascending, start, count - start)
+        : rangeOf(await sortedJobs(scope, type, ascending, count), start, end);
     // BullMQ reverses the ascending ranges of the states that are lists in Redis.
     if (ascending && ['waiting', 'active'].includes(stateOfType(type))) jobs.reverse();
     return mapInParallel(jobs, async (job) => ({ id: await readId(scope, job), job }));

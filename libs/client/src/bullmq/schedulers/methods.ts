@@ -1,6 +1,6 @@
 // A job scheduler is a schedule. The cluster fires it, so no delayed job stands for its next run.
 import type { IQueueBackend, JobsOptions } from 'bullmq';
-import type { Schedule } from '../../index.js';
+import type { Schedule, ScheduleFilter } from '../../index.js';
 import { ignoring, refuse, retryOnConflict } from '../errors.js';
 import { setLimitKey } from '../jobs/limit-key.js';
 import { specOf } from '../jobs/spec.js';
@@ -12,11 +12,12 @@ import { pendingRuns, removeRun } from './pending-runs.js';
 import type { Repeat } from './times.js';
 import { findSchedule, templateOf, upsertScheduler } from './upsert.js';
 
-export async function schedulesOf({ client, queue }: Scope): Promise<Schedule[]> {
-  const all = await collect(client.schedules.list());
-  return all.filter(
-    ({ scheduleId, spec }) => scheduleId.startsWith(`${queue}/`) && spec.job.handler?.handler === handlerOf(queue),
-  );
+function filterOf({ queue }: Scope): ScheduleFilter {
+  return { prefix: `${queue}/`, handler: handlerOf(queue) };
+}
+
+export function schedulesOf(scope: Scope): Promise<Schedule[]> {
+  return collect(scope.client.schedules.list(filterOf(scope)));
 }
 
 /** After its last run, a scheduler keeps the time of that run. */
@@ -62,9 +63,16 @@ export function schedulerMethods(scope: Scope, queueName: string) {
       const startsNow = repeat.every ? startsByDate : nextOptions.delay === 0;
       const limit = Math.floor(repeat.limit ?? Infinity) - count + 1;
       const scheduleId = scheduleIdOf(scope, id);
-      const jobId = await upsertScheduler(scope, { scheduleId, template, job, repeat, startsNow, limit });
+      const { jobId, nextNominalMs } = await upsertScheduler(scope, {
+        scheduleId,
+        template,
+        job,
+        repeat,
+        startsNow,
+        limit,
+      });
       if (jobId) return [jobId, 0];
-      const runAtMs = (await find(id))?.nextNominalMs ?? firstMs ?? 0;
+      const runAtMs = nextNominalMs ?? firstMs ?? 0;
       return [`repeat:${id}:${runAtMs}`, Math.max(0, runAtMs - Date.now())];
     },
 
@@ -83,7 +91,7 @@ export function schedulerMethods(scope: Scope, queueName: string) {
     },
 
     isJobScheduler: async (id) => (await find(id)) !== undefined,
-    getJobSchedulersCount: async () => (await schedulesOf(scope)).length,
+    getJobSchedulersCount: () => client.schedules.count(filterOf(scope)),
 
     async getJobScheduler(id) {
       const schedule = await find(id);

@@ -32,19 +32,34 @@ export function templateOf({ client }: Scope, { scheduleId, spec }: Schedule): P
   return loadEnvelope(client, { scheduleId }, spec.job);
 }
 
-/** Creates or updates a scheduler. Returns the id of its job that is due, if it has one. */
-export async function upsertScheduler(scope: Scope, upsert: Upsert): Promise<string | undefined> {
+/** Creates or updates a scheduler. Returns the id of its job that is due, if it has one, and the time of its next run. */
+export async function upsertScheduler(
+  scope: Scope,
+  upsert: Upsert,
+): Promise<{ readonly jobId?: string | undefined; readonly nextNominalMs?: number | undefined }> {
   const { scheduleId } = upsert;
-  const addsRun = await retryOnConflict(() => setSchedule(scope, upsert));
-  const pendingId = await retryOnConflict(() => updatePendingRuns(scope, scheduleId));
-  if (pendingId !== undefined) return pendingId;
-  return (await addOwedRun(scope, scheduleId)) ?? (addsRun ? addRun(scope, scheduleId) : undefined);
+  const { addsRun, written } = await retryOnConflict(() => setSchedule(scope, upsert));
+  let schedule = written;
+  // A run that starts after the write has the new template, so only the runs that the write has met may be outdated.
+  if (!schedule || hasUnfinishedRuns(schedule)) {
+    const pendingId = await retryOnConflict(() => updatePendingRuns(scope, scheduleId));
+    if (pendingId !== undefined) return { jobId: pendingId };
+    schedule = await findSchedule(scope, scheduleId);
+  }
+  const owedId = schedule && (await addOwedRun(scope, schedule));
+  const jobId = owedId ?? (addsRun ? await addRun(scope, scheduleId) : undefined);
+  return { jobId, nextNominalMs: schedule?.nextNominalMs };
+}
+
+function hasUnfinishedRuns({ activeJobIds, waitingJobIds }: Schedule): boolean {
+  return activeJobIds.length + waitingJobIds.length > 0;
 }
 
 /** Adds the successor of the schedule's latest run, if an upsert has removed that run and has not added one. */
-async function addOwedRun(scope: Scope, scheduleId: string): Promise<string | undefined> {
-  const latestId = (await findSchedule(scope, scheduleId))?.ledger.findLast(({ jobId }) => jobId)?.jobId;
-  const latest = latestId ? await getRecord(scope, latestId) : undefined;
+async function addOwedRun(scope: Scope, { scheduleId, ledger, lastResult }: Schedule): Promise<string | undefined> {
+  const latestId = ledger.findLast(({ jobId }) => jobId)?.jobId;
+  if (!latestId || (lastResult?.jobId === latestId && lastResult.state !== 'cancelled')) return undefined;
+  const latest = await getRecord(scope, latestId);
   return latest?.cancelReason === REPLACED ? addRun(scope, scheduleId, latest) : undefined;
 }
 
@@ -57,8 +72,8 @@ async function addRun({ client }: Scope, scheduleId: string, replaced?: Job): Pr
   return (await client.schedules.trigger(scheduleId, { idempotencyKey })).jobId;
 }
 
-/** Writes the schedule. Returns whether a run is to be added at once. */
-async function setSchedule(scope: Scope, upsert: Upsert): Promise<boolean> {
+/** Writes the schedule. Returns whether a run is to be added at once, and the schedule after the write. */
+async function setSchedule(scope: Scope, upsert: Upsert): Promise<{ addsRun: boolean; written: Schedule | undefined }> {
   const { client } = scope;
   const { scheduleId, template, job, repeat, startsNow, limit } = upsert;
   const old = await findSchedule(scope, scheduleId);
@@ -69,16 +84,19 @@ async function setSchedule(scope: Scope, upsert: Upsert): Promise<boolean> {
   const addsRun = startsNow && (!kept || repeat.pattern !== undefined);
 
   // A pending run that stays is the first of the limit, and the schedule's counts already include it.
-  const pending = kept && limit < Infinity ? await pendingRuns(scope, scheduleId) : [];
+  const pending = kept && limit < Infinity && hasUnfinishedRuns(kept) ? await pendingRuns(scope, scheduleId) : [];
   const counted = pending.find(({ jobId }) => kept?.activeJobIds.includes(jobId));
   const runsLeft =
     limit - Number(counted !== undefined && canStay(counted, await readEnvelope(scope, counted), job, template));
   const maxRuns = (old ? old.counts.fired + old.counts.caughtUp : 0) + runsLeft;
   const fields = timeFields(times);
   const limited = maxRuns <= MAX_RUNS && fields.startAtMs !== undefined && { maxRuns };
-  const condition = { ifRevision: old?.revision ?? 0 };
-  await client.schedules.set(scheduleId, { ...fields, ...limited, overlap: 'skipIfPending', job }, condition);
-  return addsRun;
+  const { schedule } = await client.schedules.set(
+    scheduleId,
+    { ...fields, ...limited, overlap: 'skipIfPending', job },
+    { ifRevision: old?.revision ?? 0, returnSchedule: true },
+  );
+  return { addsRun, written: schedule };
 }
 
 /**

@@ -1161,6 +1161,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "change": Field("change", "string"),
         "webhook_key": Field("webhookKey", "string", has_presence=True),
         "warnings": Field("warnings", "string", is_list=True),
+        "schedule": Field("schedule", "Schedule", has_presence=True),
     },
     "ScheduleDeletion": {
         "warnings": Field("warnings", "string", is_list=True),
@@ -1452,6 +1453,12 @@ FIELDS: dict[str, dict[str, Field]] = {
     "AppliedDefinition": {
         "change": Field("change", "string"),
         "generated_key": Field("generatedKey", "string"),
+        "next_times": Field("nextTimes", "NextTimes", has_presence=True),
+    },
+    "NextTimes": {
+        "nominal": Field("nominalMs", "time", is_list=True),
+        "time_zone": Field("timeZone", "string"),
+        "paused": Field("paused", "bool"),
     },
     "PrunedDefinition": {
         "change": Field("change", "string"),

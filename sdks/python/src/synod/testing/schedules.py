@@ -53,7 +53,8 @@ class InMemorySchedules:
         """Returns the response's JSON. Raises NotImplementedError for any request that needs a cluster."""
         with self._lock:
             if request.path == _PATH:
-                return {"schedules": [self._schedules[name] for name in sorted(self._schedules)], "nextPageToken": ""}
+                found = [schedule for _, schedule in sorted(self._schedules.items()) if _matches(schedule, request)]
+                return {"schedules": found, "nextPageToken": "", "total": len(found)}
             if not request.path.startswith(f"{_PATH}/"):
                 raise needs_cluster("this method")
             quoted_id, _, action = request.path.removeprefix(f"{_PATH}/").partition(":")
@@ -134,6 +135,16 @@ class InMemorySchedules:
         if arguments.get("idempotencyKey"):
             self._triggered[key] = (content, answer)
         return answer
+
+
+def _matches(schedule: Json, request: Request) -> bool:
+    """Whether a schedule matches the filter of a request for a list."""
+    job = schedule["spec"]["job"]
+    return (
+        schedule["scheduleId"].startswith(request.query.get("prefix") or "")
+        and request.query.get("queue") in (None, job.get("queue") or "default")
+        and request.query.get("handler") in (None, job.get("handler", {}).get("handler"))
+    )
 
 
 class RecordedSchedules(Schedules):

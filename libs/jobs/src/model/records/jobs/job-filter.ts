@@ -2,6 +2,7 @@ import { compareText } from '../../../collections/compare.js';
 import type { JobId, JobRecord, JobState } from './job.js';
 import { needsAttention, type AttentionFields } from './needs-attention.js';
 import { containsText } from './text-search.js';
+import { dependentStepQueues } from '../workflows/step-graph.js';
 import { childGroupOf } from '../workflows/workflow.js';
 
 export interface JobFilter {
@@ -19,6 +20,8 @@ export interface JobFilter {
   readonly limitKey?: string;
   /** Matches jobs of the handler with exactly this name. */
   readonly handler?: string;
+  /** Matches the outermost workflows that have a step in this queue which needs other steps. */
+  readonly dependentStepQueue?: string;
   /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
   readonly text?: string;
   /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
@@ -66,7 +69,7 @@ export function listOrder({ oldestFirst }: Pick<JobFilter, 'oldestFirst'>): (lef
 export interface FilteredJob extends AttentionFields, Pick<JobRecord, 'submittedAtMs'> {
   readonly spec: Pick<
     JobRecord['spec'],
-    'queue' | 'labels' | 'task' | 'inputs' | 'limitKey' | 'uniqueKey' | 'uniqueForMs'
+    'queue' | 'labels' | 'task' | 'array' | 'inputs' | 'limitKey' | 'uniqueKey' | 'uniqueForMs'
   >;
   readonly firing?: { readonly scheduleId: string; readonly date?: string | undefined } | undefined;
   readonly part?: JobRecord['part'] | undefined;
@@ -94,6 +97,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
     const own = job.spec.labels;
     if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
   }
+  if (filter.dependentStepQueue !== undefined && !hasDependentStep(job, filter.dependentStepQueue)) return false;
   if (filter.date !== undefined && dateOf(job, filter) !== filter.date) return false;
   return filter.text === undefined || containsText(job, filter.text);
 }
@@ -101,6 +105,10 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
 /** Returns the id of the schedule that submitted the job, or the workflow or array that the job belongs to. */
 export function scheduleIdOf({ firing, part }: Pick<FilteredJob, 'firing' | 'part'>): string | undefined {
   return firing?.scheduleId ?? part?.scheduleId;
+}
+
+function hasDependentStep({ part, spec }: FilteredJob, queue: string): boolean {
+  return part === undefined && dependentStepQueues(spec).has(queue);
 }
 
 function handlerOf({ spec: { task } }: FilteredJob): string | undefined {

@@ -55,6 +55,13 @@ export function queuesOfSpec(spec: JobSpec): readonly string[] {
   return [spec.queue, ...allStepsOf(spec).map(({ job }) => job.queue)];
 }
 
+/** Returns the queues of the workflow's own steps that need other steps. */
+export function dependentStepQueues(spec: Pick<JobSpec, 'task' | 'array'>): ReadonlySet<string> {
+  const queues = new Set<string>();
+  for (const { needs, job } of stepsOf(spec)) if (Object.keys(needs).length > 0) queues.add(job.queue);
+  return queues;
+}
+
 /** Builds the dependency graph, cached per list of steps. Dependencies on unknown step names are ignored. */
 export function graphOf(steps: readonly Step[]): StepGraph {
   const known = graphs.get(steps);

@@ -5,6 +5,7 @@ import type { JobId, JobRecord, JobState } from '../../records/jobs/job.js';
 import type { JobFilter } from '../../records/jobs/job-filter.js';
 import { needsAttention } from '../../records/jobs/needs-attention.js';
 import { textSearchCost } from '../../records/jobs/text-search.js';
+import { dependentStepQueues } from '../../records/workflows/step-graph.js';
 import type { JobHandle, JobHandles } from '../../storage/job-handles.js';
 import { JobList, keyOfId } from '../../storage/job-list.js';
 import type { JobPack } from '../../storage/job-pack.js';
@@ -70,6 +71,8 @@ export class JobIndex {
   readonly schedules: JobsByWord;
   /** For each worker id, the jobs whose record lists an attempt on that worker. */
   readonly workers: JobsByWord;
+  /** For each queue, the outermost workflows that have a step in that queue which needs other steps. */
+  readonly stepQueues: JobsByWord;
   readonly uniqueKeys: JobsByUniqueKey;
   /** The jobs that have been assigned to a worker, are running or have finished. */
   readonly begun: JobList;
@@ -90,6 +93,7 @@ export class JobIndex {
     this.queues = new JobsByWord(store.handles);
     this.schedules = new JobsByWord(store.handles);
     this.workers = new JobsByWord(store.handles);
+    this.stepQueues = new JobsByWord(store.handles);
     this.uniqueKeys = new JobsByUniqueKey(store.handles);
     this.begun = new JobList(store.handles);
     this.signalWaits = new JobList(store.handles);
@@ -111,6 +115,8 @@ export class JobIndex {
 
   private addToListsById(job: JobEntry): void {
     if (job.part !== undefined) this.children.insert(job.handle);
+    else if (job.parts !== undefined)
+      for (const queue of dependentStepQueues(job.spec)) this.stepQueues.add(queue, job);
     if (isUnfinishedQuietTask(job)) this.quietTasks.insert(job.handle);
     else if (job.part?.quiet) this.quietTasks.remove(job.handle);
     if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
@@ -125,6 +131,8 @@ export class JobIndex {
 
   remove(job: JobEntry): void {
     if (job.part !== undefined) this.children.remove(job.handle);
+    else if (job.parts !== undefined)
+      for (const queue of dependentStepQueues(job.spec)) this.stepQueues.remove(queue, job);
     if (job.part?.quiet) this.quietTasks.remove(job.handle);
     if ((job.journal ?? job.overtakenBy) !== undefined) this.attention.remove(job.handle);
     if (!isIndexed(job)) return;
@@ -240,6 +248,7 @@ export class JobIndex {
     if (queue !== '') lists.push(this.queues.of(queue));
     if (schedule !== '') lists.push(this.schedules.of(schedule));
     if (worker !== '') lists.push(this.workers.of(worker));
+    if (filter.dependentStepQueue !== undefined) lists.push(this.stepQueues.of(filter.dependentStepQueue));
     if (parent !== undefined) lists.push(this.children);
     if (states.length > 0 && states.every((state) => hasBegun(state) || isUnused(state))) lists.push(this.begun);
     if (awaitingSignal) lists.push(this.signalWaits);

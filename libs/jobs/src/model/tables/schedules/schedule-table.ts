@@ -18,6 +18,9 @@ const MAX_LISTED_ACTIVE_JOBS = 1_000;
 const MAX_LISTED_WAITING_JOBS = 2 * MAX_WAITING_FIRINGS;
 const NO_JOBS: ScheduleJobs = { active: [], waiting: [] };
 
+/** A schedule's id, and the spec of the job that it submits. */
+export type ScheduledSpec = Readonly<Pick<ScheduleEntry, 'scheduleId' | 'job'>>;
+
 /**
  * All schedules, and an index of each schedule's unfinished jobs. A method with the parameter `lane` covers both lanes
  * if it is left out.
@@ -230,14 +233,29 @@ export class ScheduleTable {
 
   /** Lists schedules sorted by id, starting after `afterId`. An empty id starts at the first schedule. */
   list(afterId: string, limit: number): ScheduleRecord[] {
+    const first = this.countLeading((id) => id <= afterId);
+    const ids = this.ids().slice(first, first + Math.max(limit, 0));
+    return ids.map((id) => (this.byId.get(id) as ScheduleEntry).toRecord());
+  }
+
+  /** Returns the id and the job of each schedule whose id starts with `prefix`, sorted by id. */
+  withPrefix(prefix: string): ScheduledSpec[] {
+    const first = this.countLeading((id) => id < prefix);
+    const end = this.countLeading((id) => id < prefix || id.startsWith(prefix));
+    const ids = this.ids().slice(first, end);
+    return ids.map((scheduleId) => ({ scheduleId, job: (this.byId.get(scheduleId) as ScheduleEntry).job }));
+  }
+
+  /** Counts the sorted ids for which `isLeading` holds. They must precede all other ids. */
+  private countLeading(isLeading: (scheduleId: string) => boolean): number {
     const ids = this.ids();
     let low = 0;
     for (let high = ids.length; low < high;) {
       const middle = (low + high) >>> 1;
-      if ((ids[middle] as string) <= afterId) low = middle + 1;
+      if (isLeading(ids[middle] as string)) low = middle + 1;
       else high = middle;
     }
-    return ids.slice(low, low + Math.max(limit, 0)).map((id) => (this.byId.get(id) as ScheduleEntry).toRecord());
+    return low;
   }
 
   /** Returns all schedule ids, sorted. */

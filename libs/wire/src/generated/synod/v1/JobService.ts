@@ -14,6 +14,8 @@ import type { CheckFenceRequest as _synod_v1_CheckFenceRequest, CheckFenceReques
 import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResponse__Output as _synod_v1_CheckFenceResponse__Output } from '../../synod/v1/CheckFenceResponse.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from '../../synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from '../../synod/v1/CountJobsResponse.js';
+import type { CountWaitingStepsRequest as _synod_v1_CountWaitingStepsRequest, CountWaitingStepsRequest__Output as _synod_v1_CountWaitingStepsRequest__Output } from '../../synod/v1/CountWaitingStepsRequest.js';
+import type { CountWaitingStepsResponse as _synod_v1_CountWaitingStepsResponse, CountWaitingStepsResponse__Output as _synod_v1_CountWaitingStepsResponse__Output } from '../../synod/v1/CountWaitingStepsResponse.js';
 import type { DeleteJobRequest as _synod_v1_DeleteJobRequest, DeleteJobRequest__Output as _synod_v1_DeleteJobRequest__Output } from '../../synod/v1/DeleteJobRequest.js';
 import type { DeleteJobResponse as _synod_v1_DeleteJobResponse, DeleteJobResponse__Output as _synod_v1_DeleteJobResponse__Output } from '../../synod/v1/DeleteJobResponse.js';
 import type { DeleteJobsRequest as _synod_v1_DeleteJobsRequest, DeleteJobsRequest__Output as _synod_v1_DeleteJobsRequest__Output } from '../../synod/v1/DeleteJobsRequest.js';
@@ -30,12 +32,16 @@ import type { GetJobTimelineRequest as _synod_v1_GetJobTimelineRequest, GetJobTi
 import type { GetJobTimelineResponse as _synod_v1_GetJobTimelineResponse, GetJobTimelineResponse__Output as _synod_v1_GetJobTimelineResponse__Output } from '../../synod/v1/GetJobTimelineResponse.js';
 import type { GetStatsRequest as _synod_v1_GetStatsRequest, GetStatsRequest__Output as _synod_v1_GetStatsRequest__Output } from '../../synod/v1/GetStatsRequest.js';
 import type { GetStatsResponse as _synod_v1_GetStatsResponse, GetStatsResponse__Output as _synod_v1_GetStatsResponse__Output } from '../../synod/v1/GetStatsResponse.js';
+import type { GetStepNeedsRequest as _synod_v1_GetStepNeedsRequest, GetStepNeedsRequest__Output as _synod_v1_GetStepNeedsRequest__Output } from '../../synod/v1/GetStepNeedsRequest.js';
+import type { GetStepNeedsResponse as _synod_v1_GetStepNeedsResponse, GetStepNeedsResponse__Output as _synod_v1_GetStepNeedsResponse__Output } from '../../synod/v1/GetStepNeedsResponse.js';
 import type { GetTaskMapRequest as _synod_v1_GetTaskMapRequest, GetTaskMapRequest__Output as _synod_v1_GetTaskMapRequest__Output } from '../../synod/v1/GetTaskMapRequest.js';
 import type { GetTaskMapResponse as _synod_v1_GetTaskMapResponse, GetTaskMapResponse__Output as _synod_v1_GetTaskMapResponse__Output } from '../../synod/v1/GetTaskMapResponse.js';
 import type { ListJobsRequest as _synod_v1_ListJobsRequest, ListJobsRequest__Output as _synod_v1_ListJobsRequest__Output } from '../../synod/v1/ListJobsRequest.js';
 import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__Output as _synod_v1_ListJobsResponse__Output } from '../../synod/v1/ListJobsResponse.js';
 import type { ListStuckJobsRequest as _synod_v1_ListStuckJobsRequest, ListStuckJobsRequest__Output as _synod_v1_ListStuckJobsRequest__Output } from '../../synod/v1/ListStuckJobsRequest.js';
 import type { ListStuckJobsResponse as _synod_v1_ListStuckJobsResponse, ListStuckJobsResponse__Output as _synod_v1_ListStuckJobsResponse__Output } from '../../synod/v1/ListStuckJobsResponse.js';
+import type { ListWaitingStepsRequest as _synod_v1_ListWaitingStepsRequest, ListWaitingStepsRequest__Output as _synod_v1_ListWaitingStepsRequest__Output } from '../../synod/v1/ListWaitingStepsRequest.js';
+import type { ListWaitingStepsResponse as _synod_v1_ListWaitingStepsResponse, ListWaitingStepsResponse__Output as _synod_v1_ListWaitingStepsResponse__Output } from '../../synod/v1/ListWaitingStepsResponse.js';
 import type { PlanJobsRequest as _synod_v1_PlanJobsRequest, PlanJobsRequest__Output as _synod_v1_PlanJobsRequest__Output } from '../../synod/v1/PlanJobsRequest.js';
 import type { PlanJobsResponse as _synod_v1_PlanJobsResponse, PlanJobsResponse__Output as _synod_v1_PlanJobsResponse__Output } from '../../synod/v1/PlanJobsResponse.js';
 import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from '../../synod/v1/ResubmitJobRequest.js';
@@ -112,6 +118,15 @@ export interface JobServiceClient extends grpc.Client {
   countJobs(argument: _synod_v1_CountJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
   countJobs(argument: _synod_v1_CountJobsRequest, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
   
+  CountWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  CountWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  CountWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  CountWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  countWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  countWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  countWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  countWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  
   DeleteJob(argument: _synod_v1_DeleteJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
   DeleteJob(argument: _synod_v1_DeleteJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
   DeleteJob(argument: _synod_v1_DeleteJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
@@ -180,6 +195,15 @@ export interface JobServiceClient extends grpc.Client {
   getStats(argument: _synod_v1_GetStatsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
   getStats(argument: _synod_v1_GetStatsRequest, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
   
+  GetStepNeeds(argument: _synod_v1_GetStepNeedsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStepNeedsResponse__Output>): grpc.ClientUnaryCall;
+  GetStepNeeds(argument: _synod_v1_GetStepNeedsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetStepNeedsResponse__Output>): grpc.ClientUnaryCall;
+  GetStepNeeds(argument: _synod_v1_GetStepNeedsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStepNeedsResponse__Output>): grpc.ClientUnaryCall;
+  GetStepNeeds(argument: _synod_v1_GetStepNeedsRequest, callback: grpc.requestCallback<_synod_v1_GetStepNeedsResponse__Output>): grpc.ClientUnaryCall;
+  getStepNeeds(argument: _synod_v1_GetStepNeedsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStepNeedsResponse__Output>): grpc.ClientUnaryCall;
+  getStepNeeds(argument: _synod_v1_GetStepNeedsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetStepNeedsResponse__Output>): grpc.ClientUnaryCall;
+  getStepNeeds(argument: _synod_v1_GetStepNeedsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStepNeedsResponse__Output>): grpc.ClientUnaryCall;
+  getStepNeeds(argument: _synod_v1_GetStepNeedsRequest, callback: grpc.requestCallback<_synod_v1_GetStepNeedsResponse__Output>): grpc.ClientUnaryCall;
+  
   GetTaskMap(argument: _synod_v1_GetTaskMapRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
   GetTaskMap(argument: _synod_v1_GetTaskMapRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
   GetTaskMap(argument: _synod_v1_GetTaskMapRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
@@ -206,6 +230,15 @@ export interface JobServiceClient extends grpc.Client {
   listStuckJobs(argument: _synod_v1_ListStuckJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
   listStuckJobs(argument: _synod_v1_ListStuckJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
   listStuckJobs(argument: _synod_v1_ListStuckJobsRequest, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
+  
+  ListWaitingSteps(argument: _synod_v1_ListWaitingStepsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  ListWaitingSteps(argument: _synod_v1_ListWaitingStepsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  ListWaitingSteps(argument: _synod_v1_ListWaitingStepsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  ListWaitingSteps(argument: _synod_v1_ListWaitingStepsRequest, callback: grpc.requestCallback<_synod_v1_ListWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  listWaitingSteps(argument: _synod_v1_ListWaitingStepsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  listWaitingSteps(argument: _synod_v1_ListWaitingStepsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  listWaitingSteps(argument: _synod_v1_ListWaitingStepsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
+  listWaitingSteps(argument: _synod_v1_ListWaitingStepsRequest, callback: grpc.requestCallback<_synod_v1_ListWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
   
   PlanJobs(argument: _synod_v1_PlanJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
   PlanJobs(argument: _synod_v1_PlanJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
@@ -304,6 +337,8 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   CountJobs: grpc.handleUnaryCall<_synod_v1_CountJobsRequest__Output, _synod_v1_CountJobsResponse>;
   
+  CountWaitingSteps: grpc.handleUnaryCall<_synod_v1_CountWaitingStepsRequest__Output, _synod_v1_CountWaitingStepsResponse>;
+  
   DeleteJob: grpc.handleUnaryCall<_synod_v1_DeleteJobRequest__Output, _synod_v1_DeleteJobResponse>;
   
   DeleteJobs: grpc.handleUnaryCall<_synod_v1_DeleteJobsRequest__Output, _synod_v1_DeleteJobsResponse>;
@@ -320,11 +355,15 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   GetStats: grpc.handleUnaryCall<_synod_v1_GetStatsRequest__Output, _synod_v1_GetStatsResponse>;
   
+  GetStepNeeds: grpc.handleUnaryCall<_synod_v1_GetStepNeedsRequest__Output, _synod_v1_GetStepNeedsResponse>;
+  
   GetTaskMap: grpc.handleUnaryCall<_synod_v1_GetTaskMapRequest__Output, _synod_v1_GetTaskMapResponse>;
   
   ListJobs: grpc.handleUnaryCall<_synod_v1_ListJobsRequest__Output, _synod_v1_ListJobsResponse>;
   
   ListStuckJobs: grpc.handleUnaryCall<_synod_v1_ListStuckJobsRequest__Output, _synod_v1_ListStuckJobsResponse>;
+  
+  ListWaitingSteps: grpc.handleUnaryCall<_synod_v1_ListWaitingStepsRequest__Output, _synod_v1_ListWaitingStepsResponse>;
   
   PlanJobs: grpc.handleUnaryCall<_synod_v1_PlanJobsRequest__Output, _synod_v1_PlanJobsResponse>;
   
@@ -355,6 +394,7 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   ChangeJobs: MethodDefinition<_synod_v1_ChangeJobsRequest, _synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsRequest__Output, _synod_v1_ChangeJobsResponse__Output>
   CheckFence: MethodDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceResponse, _synod_v1_CheckFenceRequest__Output, _synod_v1_CheckFenceResponse__Output>
   CountJobs: MethodDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsResponse, _synod_v1_CountJobsRequest__Output, _synod_v1_CountJobsResponse__Output>
+  CountWaitingSteps: MethodDefinition<_synod_v1_CountWaitingStepsRequest, _synod_v1_CountWaitingStepsResponse, _synod_v1_CountWaitingStepsRequest__Output, _synod_v1_CountWaitingStepsResponse__Output>
   DeleteJob: MethodDefinition<_synod_v1_DeleteJobRequest, _synod_v1_DeleteJobResponse, _synod_v1_DeleteJobRequest__Output, _synod_v1_DeleteJobResponse__Output>
   DeleteJobs: MethodDefinition<_synod_v1_DeleteJobsRequest, _synod_v1_DeleteJobsResponse, _synod_v1_DeleteJobsRequest__Output, _synod_v1_DeleteJobsResponse__Output>
   ExplainJob: MethodDefinition<_synod_v1_ExplainJobRequest, _synod_v1_ExplainJobResponse, _synod_v1_ExplainJobRequest__Output, _synod_v1_ExplainJobResponse__Output>
@@ -363,9 +403,11 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   GetJobLogs: MethodDefinition<_synod_v1_GetJobLogsRequest, _synod_v1_GetJobLogsResponse, _synod_v1_GetJobLogsRequest__Output, _synod_v1_GetJobLogsResponse__Output>
   GetJobTimeline: MethodDefinition<_synod_v1_GetJobTimelineRequest, _synod_v1_GetJobTimelineResponse, _synod_v1_GetJobTimelineRequest__Output, _synod_v1_GetJobTimelineResponse__Output>
   GetStats: MethodDefinition<_synod_v1_GetStatsRequest, _synod_v1_GetStatsResponse, _synod_v1_GetStatsRequest__Output, _synod_v1_GetStatsResponse__Output>
+  GetStepNeeds: MethodDefinition<_synod_v1_GetStepNeedsRequest, _synod_v1_GetStepNeedsResponse, _synod_v1_GetStepNeedsRequest__Output, _synod_v1_GetStepNeedsResponse__Output>
   GetTaskMap: MethodDefinition<_synod_v1_GetTaskMapRequest, _synod_v1_GetTaskMapResponse, _synod_v1_GetTaskMapRequest__Output, _synod_v1_GetTaskMapResponse__Output>
   ListJobs: MethodDefinition<_synod_v1_ListJobsRequest, _synod_v1_ListJobsResponse, _synod_v1_ListJobsRequest__Output, _synod_v1_ListJobsResponse__Output>
   ListStuckJobs: MethodDefinition<_synod_v1_ListStuckJobsRequest, _synod_v1_ListStuckJobsResponse, _synod_v1_ListStuckJobsRequest__Output, _synod_v1_ListStuckJobsResponse__Output>
+  ListWaitingSteps: MethodDefinition<_synod_v1_ListWaitingStepsRequest, _synod_v1_ListWaitingStepsResponse, _synod_v1_ListWaitingStepsRequest__Output, _synod_v1_ListWaitingStepsResponse__Output>
   PlanJobs: MethodDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsResponse, _synod_v1_PlanJobsRequest__Output, _synod_v1_PlanJobsResponse__Output>
   ResubmitJob: MethodDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobRequest__Output, _synod_v1_ResubmitJobResponse__Output>
   RetryJob: MethodDefinition<_synod_v1_RetryJobRequest, _synod_v1_RetryJobResponse, _synod_v1_RetryJobRequest__Output, _synod_v1_RetryJobResponse__Output>

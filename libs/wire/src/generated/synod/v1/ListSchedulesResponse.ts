@@ -5,9 +5,13 @@ import type { Schedule as _synod_v1_Schedule, Schedule__Output as _synod_v1_Sche
 export interface ListSchedulesResponse {
   'schedules'?: readonly (_synod_v1_Schedule)[] | undefined;
   'nextPageToken'?: (string) | undefined;
+  'total'?: (number) | undefined;
+  '_total'?: "total" | undefined;
 }
 
 export interface ListSchedulesResponse__Output {
   'schedules': (_synod_v1_Schedule__Output)[];
   'nextPageToken': (string);
+  'total'?: (number);
+  '_total'?: "total";
 }

@@ -10,7 +10,9 @@ export interface SetScheduleRequest {
   'paused'?: (boolean) | undefined;
   'submitter'?: (string) | undefined;
   'file'?: (string) | undefined;
+  'returnSchedule'?: (boolean) | undefined;
   '_ifRevision'?: "ifRevision" | undefined;
+  '_returnSchedule'?: "returnSchedule" | undefined;
 }
 
 export interface SetScheduleRequest__Output {
@@ -20,5 +22,7 @@ export interface SetScheduleRequest__Output {
   'paused': (boolean);
   'submitter': (string);
   'file': (string);
+  'returnSchedule'?: (boolean);
   '_ifRevision'?: "ifRevision";
+  '_returnSchedule'?: "returnSchedule";
 }

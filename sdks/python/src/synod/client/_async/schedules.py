@@ -51,10 +51,19 @@ class AsyncSchedules:
         """Return a schedule with its recent firings."""
         return decode(models.Schedule, await self._calls.send(Request("GET", path_of("schedules", schedule_id))))
 
-    async def list(self) -> AsyncIterator[models.Schedule]:
-        """Iterate over all schedules."""
-        async for schedule in self._calls.paginate(Request("GET", "/v1/schedules"), "schedules"):
+    async def list(
+        self, *, prefix: str | None = None, queue: str | None = None, handler: str | None = None
+    ) -> AsyncIterator[models.Schedule]:
+        """Iterate over the schedules. The arguments select them by the start of their id, and by their job."""
+        query = {"prefix": prefix, "queue": queue, "handler": handler}
+        async for schedule in self._calls.paginate(Request("GET", "/v1/schedules", query=query), "schedules"):
             yield decode(models.Schedule, schedule)
+
+    async def count(self, *, prefix: str = "", queue: str | None = None, handler: str | None = None) -> int:
+        """Count the schedules that `list` yields for the same arguments, with one request."""
+        query = {"prefix": prefix, "queue": queue, "handler": handler, "pageSize": 1}
+        page = await self._calls.send(Request("GET", "/v1/schedules", query=query))
+        return int(page["total"])
 
     async def delete(self, schedule_id: str, *, if_revision: int | None = None) -> models.ScheduleDeletion:
         """Delete a schedule. The result's `warnings` name the runs that still wait for it, and now fail."""

@@ -54,10 +54,19 @@ class Schedules:
         """Return a schedule with its recent firings."""
         return decode(models.Schedule, self._calls.send(Request("GET", path_of("schedules", schedule_id))))
 
-    def list(self) -> Iterator[models.Schedule]:
-        """Iterate over all schedules."""
-        for schedule in self._calls.paginate(Request("GET", "/v1/schedules"), "schedules"):
+    def list(
+        self, *, prefix: str | None = None, queue: str | None = None, handler: str | None = None
+    ) -> Iterator[models.Schedule]:
+        """Iterate over the schedules. The arguments select them by the start of their id, and by their job."""
+        query = {"prefix": prefix, "queue": queue, "handler": handler}
+        for schedule in self._calls.paginate(Request("GET", "/v1/schedules", query=query), "schedules"):
             yield decode(models.Schedule, schedule)
+
+    def count(self, *, prefix: str = "", queue: str | None = None, handler: str | None = None) -> int:
+        """Count the schedules that `list` yields for the same arguments, with one request."""
+        query = {"prefix": prefix, "queue": queue, "handler": handler, "pageSize": 1}
+        page = self._calls.send(Request("GET", "/v1/schedules", query=query))
+        return int(page["total"])
 
     def delete(self, schedule_id: str, *, if_revision: int | None = None) -> models.ScheduleDeletion:
         """Delete a schedule. The result's `warnings` name the runs that still wait for it, and now fail."""
