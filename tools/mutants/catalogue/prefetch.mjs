@@ -1,9 +1,10 @@
 // Deliberate bugs that the tests must catch, in assigning attempts beyond a worker's capacity (pitfall P27).
 import { edit, mutant } from '../mutant.mjs';
-import { tests, testsNamed } from '../places.mjs';
+import { PREFETCH, tests, testsNamed } from '../places.mjs';
 
 const RULES = 'libs/jobs/src/services/placement/prefetch.ts';
 const ORDER = 'libs/jobs/src/services/placement/prefetch-order.ts';
+const CHILDREN = 'libs/jobs/src/services/placement/prefetch-children.ts';
 const AGENT = 'apps/worker-agent/src/agent/assignments/worker-agent.ts';
 
 const IN_STATE = {
@@ -19,7 +20,64 @@ const IN_AGENT = {
   quiet: [testsNamed('apps/worker-agent', 'starts the next attempt when one ends', 'worker-agent.spec')],
 };
 
+/** A mutant that drops one condition for prefetching a step. */
+function stepMutant(name, title, find, replace, simulations = []) {
+  return mutant({
+    id: `p27-step-${name}`,
+    title,
+    quietBecause: 'all workflows are plain, and all workers answer recalls',
+    edits: [edit(CHILDREN, find, replace)],
+    dies: [...simulations, tests('libs/jobs', 'prefetch-children.spec')],
+    quiet: [testsNamed('libs/jobs', 'prefetches from a plain parent', 'prefetch-children.spec')],
+  });
+}
+
 export const PREFETCH_MUTANTS = [
+  stepMutant('timeout', 'a step can start after its workflow has timed out', 'parts.deadlineMs > 0 || ', '', [
+    PREFETCH,
+  ]),
+  stepMutant('max-failed', 'an item can start after maxFailed is reached', ' || spec.array?.maxFailed', ''),
+  stepMutant('max-running', 'a prefetched item counts towards maxRunning', ' || spec.array?.maxRunning', ''),
+  stepMutant('broadcast', 'the task of a broadcast is prefetched', 'spec.broadcast || ', ''),
+  stepMutant(
+    'outer-parent',
+    'only the nearest parent of a step is asked',
+    'return part === undefined || hasPlainParents(parents, part);',
+    'return true;',
+    [PREFETCH],
+  ),
+  stepMutant(
+    'unfinished-need',
+    'a prefetched step misses the result of a step that ends before its start',
+    'if (place.step !== undefined && !hasFinalInputs(parts, place.index)) return false;',
+    '',
+  ),
+  stepMutant(
+    'pending-change',
+    'a step that is given back has missed the new priority of its workflow',
+    'if (parts.pendingChange !== undefined) return false;',
+    '',
+  ),
+  stepMutant(
+    'bullmq-flow',
+    'a job of a BullMQ flow is prefetched',
+    'if (job.spec.labels[BULLMQ_FLOW_LABEL] !== undefined) return false;',
+    '',
+    [PREFETCH],
+  ),
+  stepMutant(
+    'without-recalls',
+    'a worker that answers no recalls prefetches a step',
+    'if (place.step !== undefined && !withRecalls) return false;',
+    '',
+    [PREFETCH],
+  ),
+  stepMutant(
+    'at-level-18',
+    'a step is prefetched although the replicas of version 0.8 refuse that',
+    'featureLevel < STEP_PREFETCH_LEVEL',
+    'featureLevel < STEP_PREFETCH_LEVEL - 1',
+  ),
   mutant({
     id: 'p27-older-worker-prefetches',
     title: 'a worker that has not announced the feature gets attempts beyond its capacity',

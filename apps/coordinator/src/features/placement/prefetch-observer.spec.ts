@@ -1,4 +1,4 @@
-import { CHILD_JOBS_LABEL, featureLabels, MIN_SERVING_LEVEL } from '@synod/jobs';
+import { CHILD_JOBS_LABEL, featureLabels, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { Command, JobSpec } from '@synod/jobs';
 import { Planner } from '@synod/scheduling';
 import { VirtualClock } from '@synod/testkit';
@@ -16,6 +16,11 @@ function array(size: number): JobSpec {
   return command('true', { array: { size, maxRunning: 0, maxFailed: 0 } });
 }
 
+function group(members: readonly JobSpec[]): JobSpec {
+  const steps = members.map((job, index) => ({ name: `member-${index}`, needs: {}, job }));
+  return aSpec({ task: { kind: 'workflow', steps } });
+}
+
 function times(count: number, spec: JobSpec): JobSpec[] {
   return Array.from({ length: count }, () => spec);
 }
@@ -26,9 +31,9 @@ class OneAgent {
   readonly observer = new PrefetchObserver({ view: this.state.machine, clock: new VirtualClock() });
   private readonly planner = new Planner({ prefetch: this.observer });
 
-  constructor(specs: readonly JobSpec[]) {
-    const labels = { ...featureLabels(['prefetch']), [CHILD_JOBS_LABEL]: '' };
-    this.apply({ type: 'setFeatureLevel', level: MIN_SERVING_LEVEL });
+  constructor(specs: readonly JobSpec[], feature = 'prefetch') {
+    const labels = { ...featureLabels([feature]), [CHILD_JOBS_LABEL]: '' };
+    this.apply({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
     this.apply({ type: 'openAgentSession', worker: aWorker('w1', { capacity: CAPACITY, labels }), held: [] });
     for (const spec of specs) this.apply({ type: 'submitJobs', specs: [spec], idempotencyKey: '' });
   }
@@ -84,6 +89,20 @@ describe('the prefetch observer', () => {
     const agent = new OneAgent(specs);
     agent.warmUp(durationMs);
     expect(agent.assign()).toBe(CAPACITY);
+  });
+
+  it.each([
+    ['a group', [group(times(50, command('true')))], 16],
+    ['many small groups', times(10, group(times(5, command('true')))), 16],
+    [
+      'a group that goes on with another program',
+      [group([...times(16, command('true')), ...times(30, command('make'))])],
+      0,
+    ],
+  ])('judges the steps of %s by their program', (_, specs, prefetchedCount) => {
+    const agent = new OneAgent(specs, 'recalls');
+    agent.warmUp(5);
+    expect(agent.assign()).toBe(CAPACITY + prefetchedCount);
   });
 
   it('lets an agent prefetch no task of an array whose change waits for a recall', () => {

@@ -132,9 +132,12 @@ export class PrefetchObserver implements PrefetchView {
   }
 }
 
-/** The tasks of each array are a kind of their own, because two arrays often run different scripts with one program. */
+/**
+ * The tasks of each array are a kind of their own, because two arrays often run different scripts with one program. The
+ * steps of a workflow differ from each other, so each is of the same kind as a plain job with its task.
+ */
 function kindOf({ spec, part }: Pick<JobRecord, 'spec' | 'part'>): string {
-  return part?.parent ?? taskKeyOf(spec);
+  return part === undefined || part.step !== undefined ? taskKeyOf(spec) : part.parent;
 }
 
 function successDurationMs({ startedAtMs, finishedAtMs, end }: AttemptReport): number | undefined {

@@ -86,6 +86,11 @@ export const RECALL_ACTIONS: ActionTypes = {
 
   pauseShortQueue: rpcAction('pauseQueue', ifAnyJob(isPrefetched, 1), () => ({ queue: SHORT_QUEUE, forMs: 20 })),
 
+  cancelParentOfPrefetchedJob: rpcAction('cancelJob', ifAnyJob(isPrefetchedChild, 2), (situation) => {
+    const { parent = '', outerIds = [] } = someJob(situation, isPrefetchedChild)?.part ?? {};
+    return { jobId: situation.dice.pick([parent, ...outerIds]) };
+  }),
+
   writeBeforeStart: action({
     weight: ifAnyJob(isPrefetched, 5),
     draw: (situation) => ({ jobId: idOf(someJob(situation, isPrefetched)), name: situation.dice.pick(ENTRY_NAMES) }),
@@ -121,12 +126,33 @@ function shortSpec({ dice }: Situation): Message {
   ]);
   const queue = dice.chance(dice.habit('short jobs in other queues', [0, 0, 0.3])) ? dice.pick(QUEUES) : SHORT_QUEUE;
   const spec = { handler: { handler: SHORT_HANDLER }, queue, maxLostAttempts: 3 };
-  if (dice.chance(0.85)) return { ...spec, ...variant };
-  return { queue, workflow: { steps: ['s0', 's1'].map((name) => ({ name, job: spec })) } };
+  return dice.chance(0.7) ? { ...spec, ...variant } : shortWorkflow(dice, spec);
+}
+
+/** Most of these workflows let their steps be prefetched. The others have a timeout, a limit or a watched step. */
+function shortWorkflow(dice: Situation['dice'], job: Message & { readonly queue: string }): Message {
+  const { queue } = job;
+  const group = { queue, workflow: { steps: ['s0', 's1'].map((name) => ({ name, job })) } };
+  const lastStep = dice.pick<Message>([
+    { job },
+    { job: { ...job, cleanUpTimeoutMs: 1_000 } },
+    { job, needs: { s0: 'succeeded' } },
+    { job, needs: { s0: 'watched', s1: 'succeeded' } },
+    { job, needs: { s0: 'finished' }, always: true },
+    { job, items: ['a', 'b'] },
+    { job: group },
+    { job: { ...group, array: { maxFailed: 1 } }, items: ['a', 'b'] },
+  ]);
+  const steps = [...group.workflow.steps, { name: 's2', ...lastStep }];
+  return { queue, workflow: { steps }, startToCloseTimeoutMs: dice.pick([0, 0, 0, 1_000]) };
 }
 
 export function refsOf(view: JobsView, workerId: string) {
   return view.activeAttempts(workerId).map(({ jobId, attempt, fencingToken }) => ({ jobId, attempt, fencingToken }));
+}
+
+function isPrefetchedChild(job: JobRecord): boolean {
+  return isPrefetched(job) && job.part !== undefined;
 }
 
 function isPrefetchedWithKey(job: JobRecord): boolean {

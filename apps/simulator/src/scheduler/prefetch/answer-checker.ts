@@ -2,6 +2,7 @@ import { RequestRefusedError } from '@synod/contracts';
 import type { AppliedEntry, Command, CommandEnvelope, CommandReply, JobsView } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
 import type { CountEvent, WatchedCoordinator } from '../workload.js';
+import { CLEAN_UP_STEP } from './backlog.js';
 import { IDLE_QUEUE } from './prefetch-users.js';
 import { lessUrgentThan, recallableBefore } from './recallable.js';
 import type { Recallable } from './recallable.js';
@@ -207,13 +208,19 @@ function stoppedBy(command: Command, reply: CommandReply, attempts: Recallable[]
       return isClosed ? attempts.filter(({ workerId }) => workerId === command.workerId) : [];
     }
     case 'cancelJob':
-      return attempts.filter(({ job }) => job.jobId === command.jobId || job.part?.parent === command.jobId);
+      return attempts.filter((attempt) => isCancelledWith(command.jobId, attempt));
     case 'submitJobs':
       if (reply.type !== 'jobsSubmitted' || reply.replayed) return [];
       return reply.jobIds.flatMap((jobId) => lessUrgentThan(view.job(jobId), attempts));
     default:
       return [];
   }
+}
+
+/** A clean-up step runs although its workflow is cancelled. */
+function isCancelledWith(jobId: string, { job, parents }: Recallable): boolean {
+  if (job.jobId === jobId) return true;
+  return job.part?.step !== CLEAN_UP_STEP && parents.some((parent) => parent.jobId === jobId);
 }
 
 function isChangedBy(command: Command, { jobId, spec }: Recallable['job']): boolean {

@@ -56,6 +56,8 @@ export class AttemptChecker {
     const job = this.job(jobId);
     const active = view.activeAttempt(jobId);
     const worker = view.worker(workerId);
+    // After a retry of its workflow, a step's new job counts on from the attempts of its earlier job.
+    job.ended ||= view.job(jobId)?.part?.previous?.lastAttempt ?? 0;
     expect(event.attempt > job.ended, 'a job gets a new attempt after one that may have run', jobId);
     job.refusals = 0;
     job.isRecallable = false;

@@ -1,24 +1,18 @@
 import type { JobsView } from '@synod/jobs';
-import type { SeededRandom } from '@synod/testkit';
 import type { WireJobSpecInput } from '@synod/wire';
 import type { Injection } from '../../common/world.js';
 import { ApiClient } from '../all-features/api-client.js';
-import { commandLine } from '../process-table.js';
 import type { CountEvent, LearnedEntry, WorkloadClients } from '../workload.js';
+import { batch, BATCH_SIZE, command, KEYS, QUEUE, URGENT_QUEUE, urgentCommand } from './backlog.js';
 import { recallableAttempts } from './recallable.js';
 import type { Recallable } from './recallable.js';
 
-const QUEUE = 'short';
-/** Nobody pauses or limits this queue. */
-const URGENT_QUEUE = 'urgent';
 /** This queue never has a job. */
 export const IDLE_QUEUE = 'idle';
 
 /** This named limit has no numbers, so it leaves prefetching on until one of its keys is paused or limited. */
 const NAMED_LIMIT = 'customers';
-const KEYS = ['acme', 'globex'] as const;
 
-const BATCH_SIZE = 20;
 const POLL_MS = 25;
 /** How long before a fault the users leave the workers alone, so that it strikes one with prefetched jobs. */
 const CALM_MS = 600;
@@ -62,8 +56,15 @@ const closeWorker: Action = async (scene, { workerId }) => {
   await api.call('SetWorkerScheduling', { workerId, scheduling: 'WORKER_SCHEDULING_ACTIVE' });
 };
 
-const cancel: Action = (scene, { job }) =>
-  twice(scene, () => scene.api.call('CancelJob', { jobId: job.part?.parent ?? job.jobId }));
+/** Cancels the job or one of its parents. A workflow is then retried, which runs the steps that it had left. */
+const cancel: Action = async (scene, { job, parents }) => {
+  const { jobId } = scene.random.pick([job, ...parents, ...parents]);
+  await twice(scene, () => scene.api.call('CancelJob', { jobId }));
+  const outermost = parents.at(-1);
+  if (outermost?.spec.task.kind !== 'workflow') return;
+  await scene.wait(200);
+  await scene.api.attempt('RetryJob', { jobId: outermost.jobId });
+};
 
 const change: Action = ({ api }, { job }) => api.attempt('ChangeJob', { jobId: job.jobId, delayMs: 100 }, FIRST_TRY_MS);
 
@@ -139,13 +140,17 @@ export class PrefetchUsers {
   private async disturb(scene: Scene): Promise<void> {
     const { random, wait, isStopped } = scene;
     const actions: Promise<unknown>[] = [];
+    let turn = 0;
     while (!isStopped()) {
       await wait(POLL_MS);
       const targets = this.view ? recallableAttempts(this.view).filter(({ job }) => job.state === 'assigned') : [];
       const isCalm = this.faults.some(({ atMs }) => atMs > this.nowMs && atMs < this.nowMs + CALM_MS);
       if (targets.length === 0 || isCalm) continue;
-      const action = ACTIONS[actions.length % ACTIONS.length] as Action;
+      const action = ACTIONS[turn % ACTIONS.length] as Action;
+      turn += 1;
+      const steps = targets.filter(({ job }) => job.part?.step !== undefined);
       actions.push(action(scene, random.pick(targets)));
+      if (steps.length > 0 && random.chance(0.3)) actions.push(cancel(scene, random.pick(steps)));
       await wait(random.between(0, 250));
     }
     await Promise.all(actions);
@@ -163,32 +168,4 @@ async function useIdleQueue({ api, wait, isStopped }: Scene): Promise<void> {
 async function twice({ wait }: Scene, request: () => Promise<unknown>): Promise<void> {
   await Promise.race([request(), request()]);
   await wait(60);
-}
-
-function batch(random: SeededRandom): WireJobSpecInput[] {
-  if (random.chance(0.2)) return [{ ...command(random, 3, 8), array: { size: BATCH_SIZE } }];
-  const specs = Array.from({ length: BATCH_SIZE }, (): WireJobSpecInput => {
-    const key = { uniqueKey: `key-${random.nextUint32()}`, onDuplicate: 'DUPLICATE_POLICY_DROP' } as const;
-    const limitKey = random.pick(['', ...KEYS]);
-    return { ...command(random), limitKey, ...(random.chance(0.7) && key) };
-  });
-  const special = random.pick<WireJobSpecInput>([
-    { mode: 'EXECUTION_MODE_AT_MOST_ONCE' },
-    { maxLostAttempts: 1 },
-    { maxLostAttempts: 1 },
-    // This job takes longer than the jobs behind it may wait on their worker.
-    command(random, 700, 700),
-    {},
-    {},
-  ]);
-  return [...specs, { ...command(random), ...special }];
-}
-
-function urgentCommand(random: SeededRandom): WireJobSpecInput {
-  return { ...command(random), queue: URGENT_QUEUE, priority: 1 };
-}
-
-function command(random: SeededRandom, minMs = 10, maxMs = 30): WireJobSpecInput {
-  const exec = { command: 'short', args: commandLine(random.integer(minMs, maxMs), 0, false) };
-  return { exec, queue: QUEUE, waitForWorker: true, lostAfterMs: 3_000, maxLostAttempts: 5 };
 }

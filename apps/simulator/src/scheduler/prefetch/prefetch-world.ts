@@ -9,6 +9,7 @@ import { AnswerChecker } from './answer-checker.js';
 import { AttemptChecker } from './attempt-checker.js';
 import { PrefetchUsers } from './prefetch-users.js';
 import { StartChecker } from './start-checker.js';
+import { StepChecker } from './step-checker.js';
 
 const NAME = 'prefetch';
 const SALT = 0x4eca11;
@@ -38,6 +39,13 @@ const MUST_REACH = {
   prefetchedAttemptGivenBack: 'an agent gave back a prefetched attempt',
   lostWithoutStart: 'a prefetched attempt was lost without a recorded start',
   prefetchedFourForEachSlot: 'a worker had four prefetched attempts for each slot',
+  stepPrefetched: 'a workflow step was prefetched',
+  nestedStepPrefetched: 'a step of a nested workflow was prefetched',
+  stepPrefetchedAfterRetry: 'a step was prefetched after its workflow had been retried',
+  prefetchedStepRetried: 'a prefetched step failed, and got another attempt',
+  'prefetchedStep lost': 'a prefetched step was lost with its worker',
+  'step stoppedBy cancelJob': 'a cancellation kept a prefetched step from starting',
+  stepTimedOut: "a workflow's timeout cancelled a step",
 };
 
 /** A backlog of short commands on small workers, and users whose commands affect the jobs that are prefetched. */
@@ -90,12 +98,14 @@ function faults(seed: number): Injection[] {
 function workload({ injections }: SchedulerPlan, event: CountEvent): Workload {
   const attempts = new AttemptChecker(event);
   const starts = new StartChecker(event);
+  const steps = new StepChecker(event);
   const users = new PrefetchUsers(injections, event);
   return {
     coordinatorCreated: (coordinator) => new AnswerChecker(coordinator, starts, event).watch(),
     learn: (entry) => {
       attempts.learn(entry);
       starts.learn(entry);
+      steps.learn(entry);
       users.learn(entry);
     },
     processStarted: (process) => {

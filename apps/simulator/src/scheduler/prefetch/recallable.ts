@@ -7,6 +7,8 @@ export interface Recallable {
   readonly token: string;
   readonly workerId: string;
   readonly job: JobRecord;
+  /** The workflows and arrays above the job, with the outermost one last. */
+  readonly parents: readonly JobRecord[];
 }
 
 /** Returns the active attempts of this kind, whether or not their start is recorded. */
@@ -16,12 +18,17 @@ export function recallableAttempts(view: JobsView): Recallable[] {
     view
       .activeAttempts(workerId)
       .filter(({ prefetched }) => prefetched)
-      .map(({ jobId, fencingToken }) => ({
-        token: fencingTokenToString(fencingToken),
-        workerId,
-        job: view.job(jobId) as JobRecord,
-      })),
+      .map(({ jobId, fencingToken }) => {
+        const job = view.job(jobId) as JobRecord;
+        return { token: fencingTokenToString(fencingToken), workerId, job, parents: parentsOf(job, view) };
+      }),
   );
+}
+
+/** Returns the workflows and arrays above an unfinished job, with the outermost one last. */
+export function parentsOf({ part }: JobRecord, view: JobsView): JobRecord[] {
+  const parent = part && view.job(part.parent);
+  return parent === undefined ? [] : [parent, ...parentsOf(parent, view)];
 }
 
 /** Returns the recallable attempts that were assigned before this log entry, and so before each of its commands. */

@@ -20,10 +20,11 @@ export class StartChecker {
   constructor(private readonly event: CountEvent) {}
 
   /** From now on the attempt may not start, unless it already has. */
-  forbid({ token }: Recallable, reason: string): void {
+  forbid({ token, job }: Recallable, reason: string): void {
     if (this.started.has(token) || this.lost.has(token)) return;
     this.forbidden.set(token, reason);
     this.event(reason);
+    if (job.part?.step !== undefined) this.event(`step ${reason}`);
   }
 
   learn(entry: LearnedEntry): void {

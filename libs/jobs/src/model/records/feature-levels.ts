@@ -243,6 +243,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a handler can have as many calls open as it may start',
       'a submission is not merged into a job of another handler',
       'named limits, which span queues',
+      'prefetching of workflow steps',
       'a job that fails with an expected error raises no alert, and is no dead letter',
       'alerts name the handler, the name and the limit key of their job',
       'a near miss of an unquoted value fails a condition, and an empty result equals ""',
@@ -531,6 +532,9 @@ export const ISOLATION_LEVEL = 19;
 
 /** The feature level from which a job with a limit key can be prefetched, unless a limit applies to that key. */
 export const KEY_PREFETCH_LEVEL = 19;
+
+/** The feature level from which workflow steps can be prefetched, and all parents of a child job have a say in that. */
+export const STEP_PREFETCH_LEVEL = 19;
 
 /** The feature level from which Celery workers take their queues in turn, and prefetch in that order. */
 export const QUEUE_TURNS_LEVEL = 19;

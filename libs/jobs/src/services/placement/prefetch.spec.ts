@@ -127,7 +127,7 @@ describe('a full worker', () => {
     expect(prefetch(driver, driver.submitOne())).toBe('workerFull');
   });
 
-  it('prefetches no workflow step', () => {
+  it('prefetches no workflow step below feature level 19', () => {
     const driver = full();
     driver.submitOne({ task: { kind: 'workflow', steps: [{ name: 'a', needs: {}, job: aSpec() }] } });
     expect(prefetch(driver, firstReady(driver))).toBe('workerFull');

@@ -9,6 +9,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { WorkerDescription } from '../../model/records/workers/worker.js';
 import { placementOf } from '../../model/records/workers/placement.js';
 import { rateOf } from '../../model/records/queues/queue.js';
+import { childSuitsPrefetching } from './prefetch-children.js';
 import { supportsFeature } from './worker-features.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
@@ -64,7 +65,8 @@ export function suitsPrefetching(state: JobsState, job: JobEntry, withRecalls: b
   // After a loss, nobody may be unsure again whether the job has started.
   if (job.lastAttemptNumber > 0) return false;
   if (withRecalls ? !hasPlainKey(job) : hasUniqueKey(job.terms) || state.queues.isWeighted) return false;
-  return hasPlainTask(state, job) && hasPlainSpec(job) && hasPlainQueue(state, job) && hasPlainParent(state, job);
+  if (job.part !== undefined && !childSuitsPrefetching(state, job, job.part, withRecalls)) return false;
+  return hasPlainTask(state, job) && hasPlainSpec(job) && hasPlainQueue(state, job);
 }
 
 function hasPlainTask({ featureLevel }: JobsState, { spec: { task } }: JobEntry): boolean {
@@ -93,10 +95,4 @@ export function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
   if (settings?.weight !== undefined || settings?.fair) return false;
   // Every other policy promises a particular choice among the workers that have room.
   return placementOf(terms, settings?.placement).policy === 'leastLoaded';
-}
-
-function hasPlainParent(state: JobsState, { part }: JobEntry): boolean {
-  if (part === undefined) return true;
-  const { array } = state.parents.of(part).spec;
-  return array?.maxRunning === 0 && array.maxFailed === 0;
 }

@@ -7,6 +7,8 @@ export interface StepGraph {
   readonly before: readonly (readonly number[])[];
   /** For each step, the steps that depend on it, in ascending order. */
   readonly behind: readonly (readonly number[])[];
+  /** Whether a step has a `watched` need, and so may start while other steps that it depends on are unfinished. */
+  readonly hasWatchedNeeds: boolean;
 }
 
 const NO_STEPS: readonly Step[] = [];
@@ -71,7 +73,8 @@ export function graphOf(steps: readonly Step[]): StepGraph {
   const before = steps.map(({ needs }) => indexesOf(Object.keys(needs), indexOf));
   const behind = steps.map((): number[] => []);
   for (const [index, needed] of before.entries()) for (const other of needed) behind[other]?.push(index);
-  const graph = { indexOf, before, behind };
+  const hasWatchedNeeds = steps.some(({ needs }) => Object.values(needs).includes('watched'));
+  const graph = { indexOf, before, behind, hasWatchedNeeds };
   graphs.set(steps, graph);
   return graph;
 }
