@@ -11,10 +11,22 @@ class TestCall extends EventEmitter {
   readonly requests: WirePaxosMessageInput[][] = [];
   accepts = true;
   cancelled = false;
+  /** The callbacks of the requests that are still in the stream's buffer. */
+  private readonly buffered: (() => void)[] = [];
 
-  write({ messages }: { messages: WirePaxosMessageInput[] }): boolean {
+  get entryBytes(): number {
+    const entries = this.requests.flat().flatMap(({ accept }) => accept?.entries ?? []);
+    return entries.flatMap(({ entry }) => entry?.commands ?? []).reduce((sum, { length }) => sum + length, 0);
+  }
+
+  write({ messages }: { messages: WirePaxosMessageInput[] }, onWritten: () => void): boolean {
     this.requests.push(messages);
+    this.buffered.push(onWritten);
     return this.accepts;
+  }
+
+  emptyBuffer(): void {
+    for (const onWritten of this.buffered.splice(0)) onWritten();
   }
 
   cancel(): void {
@@ -23,14 +35,16 @@ class TestCall extends EventEmitter {
   }
 }
 
+const MIB = 1024 * 1024;
+
 const nextTick = () => new Promise((resolve) => process.nextTick(resolve));
 const poll = (pollRound: number): Message => message({ type: 'poll', pollRound });
-const accept = (bytes: number): Message =>
+const accept = (bytes: number, slots = [1], { round = 1, chosenThroughSlot = 0 } = {}): Message =>
   message({
     type: 'accept',
-    ballot: ballot(1),
-    entries: [{ slot: 1, entry: { kind: 'commands', commands: [new Uint8Array(bytes)] } }],
-    chosenThroughSlot: 0,
+    ballot: ballot(round),
+    entries: slots.map((slot) => ({ slot, entry: { kind: 'commands', commands: [new Uint8Array(bytes)] } })),
+    chosenThroughSlot,
   });
 
 function message(body: Message['body']): Message {
@@ -127,7 +141,7 @@ describe('peer sender', () => {
 
   it('large messages are split into requests that the transport carries, in order', async () => {
     const { sender, calls } = setUp();
-    for (let index = 0; index < 10; index += 1) sender.send(accept(1024 * 1024));
+    for (let slot = 1; slot <= 10; slot += 1) sender.send(accept(MIB, [slot]));
     await settled();
     const sizes = calls[0]?.requests.map((request) => request.length) ?? [];
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(10);
@@ -155,12 +169,73 @@ describe('peer sender', () => {
     call.accepts = false;
     sender.send(poll(0));
     await settled();
-    const entries = accept(MAX_QUEUED_BYTES / 10);
-    for (let resend = 0; resend < 50; resend += 1) sender.send(entries);
+    for (let slot = 1; slot <= 12; slot += 1) sender.send(accept(MAX_QUEUED_BYTES / 10, [slot]));
     sender.send(poll(1));
     call.accepts = true;
     call.emit('drain');
     expect(call.requests.flat()).toHaveLength(1 + 10 + 1);
+
+    sender.send(accept(MAX_QUEUED_BYTES / 10, [11]));
+    await settled();
+    expect(call.entryBytes).toBe((11 * MAX_QUEUED_BYTES) / 10);
+  });
+
+  it("sends no second copy of an entry that waits in its queue or in the stream's buffer", async () => {
+    const { sender, calls } = setUp();
+    const [call] = calls as [TestCall];
+    call.accepts = false;
+    for (let resend = 0; resend < 5; resend += 1) {
+      for (const slot of [1, 2, 3]) sender.send(accept(2 * MIB, [slot]));
+      await settled();
+    }
+    expect(call.entryBytes).toBe(2 * MIB);
+    call.accepts = true;
+    call.emit('drain');
+    expect(call.entryBytes).toBe(3 * 2 * MIB);
+  });
+
+  it('sends the other entries of a resent message, and its news of chosen slots', async () => {
+    const { sender, calls } = setUp();
+    sender.send(accept(1, [2]));
+    sender.send(accept(1, [2, 3]));
+    sender.send(accept(1, [2, 3], { chosenThroughSlot: 1 }));
+    await settled();
+    expect(calls[0]?.requests.flat().map(({ accept }) => accept)).toMatchObject([
+      { entries: [{ slot: 2 }] },
+      { entries: [{ slot: 3 }] },
+      { entries: [], chosenThroughSlot: 1 },
+    ]);
+  });
+
+  it('sends an entry again once its first copy has left, because the peer may have dropped it', async () => {
+    const { sender, calls } = setUp();
+    sender.send(accept(MIB));
+    await settled();
+    calls[0]?.emptyBuffer();
+    sender.send(accept(MIB));
+    await settled();
+    expect(calls[0]?.entryBytes).toBe(2 * MIB);
+  });
+
+  it('sends an entry again, and only once, after its first copy was lost with a broken stream', async () => {
+    const { sender, calls, clock } = setUp();
+    sender.send(accept(MIB));
+    await settled();
+    calls[0]?.emit('error', new Error('reset'));
+    clock.advance(100);
+    sender.send(accept(MIB));
+    calls[0]?.emptyBuffer();
+    sender.send(accept(MIB));
+    await settled();
+    expect(calls[1]?.entryBytes).toBe(MIB);
+  });
+
+  it('sends the entry of a new ballot although that slot is queued for an older one', async () => {
+    const { sender, calls } = setUp();
+    sender.send(accept(MIB));
+    sender.send(accept(MIB, [1], { round: 2 }));
+    await settled();
+    expect(calls[0]?.entryBytes).toBe(2 * MIB);
   });
 
   it('a late drain event from a broken stream does not unblock its replacement', async () => {

@@ -5,10 +5,12 @@ import { decodePaxosMessage, encodePaxosMessage } from '@synod/contracts';
 import { toRpcError } from '@synod/rpc';
 import type { WireExchangeResponse, WirePaxosMessage, WirePaxosMessageInput } from '@synod/wire';
 import { TurnFlusher } from '../turn-flusher.js';
+import { QueuedEntries } from './queued-entries.js';
 
 /** The methods that `PeerSender` uses of the gRPC `Exchange` stream, which carries Paxos messages to a peer. */
 export interface ExchangeCall {
-  write(request: { messages: WirePaxosMessageInput[] }): boolean;
+  /** Calls `onWritten` when the request has left the stream's buffer, which holds several requests of any size. */
+  write(request: { messages: WirePaxosMessageInput[] }, onWritten: () => void): boolean;
   on(event: 'error', listener: (error: Error) => void): unknown;
   on(event: 'end' | 'drain', listener: () => void): unknown;
   on(event: 'data', listener: (response: WireExchangeResponse) => void): unknown;
@@ -66,6 +68,8 @@ export const CHOSEN_WAIT_MS = 5;
 export class PeerSender {
   private queue: Message[] = [];
   private queuedBytes = 0;
+  /** The entries in `queue` and in the stream's buffer. */
+  private readonly queuedEntries = new QueuedEntries();
   private call: ExchangeCall | undefined;
   private blocked = false;
   private readonly flusher = new TurnFlusher(() => {
@@ -92,14 +96,16 @@ export class PeerSender {
     this.call = undefined;
   }
 
-  send(message: Message): void {
+  send(offered: Message): void {
     if (this.call === undefined || this.queue.length >= MAX_QUEUED_MESSAGES) return;
+    const message = this.queuedEntries.withoutQueued(offered);
     const bytes = approximateBytes(message);
     // A message without entries, such as a heartbeat, is still sent.
     if (bytes > MESSAGE_BYTES && this.queuedBytes >= MAX_QUEUED_BYTES) return;
     this.dropChosenRepeatedBy(message);
     this.queue.push(message);
     this.queuedBytes += bytes;
+    this.queuedEntries.add(message);
     if (this.blocked) return;
     if (message.body.type === 'chosen') this.flushLater();
     else this.flusher.request();
@@ -173,6 +179,7 @@ export class PeerSender {
     this.call = undefined;
     this.queue = [];
     this.queuedBytes = 0;
+    this.queuedEntries.clear();
     if (this.stopped) return;
     this.modules.logger.debug({ peer: this.modules.peer }, 'the stream to a peer broke');
     if (!this.reportedDisconnect) this.modules.disconnected(this.modules.peer);
@@ -203,9 +210,15 @@ export class PeerSender {
         if (message !== undefined) bytes += approximateBytes(message);
       }
       this.queuedBytes -= bytes;
-      const messages = this.queue.splice(0, count).map(encodePaxosMessage);
-      this.blocked = !this.call.write({ messages });
+      this.write(this.call, this.queue.splice(0, count));
     }
+  }
+
+  private write(call: ExchangeCall, messages: readonly Message[]): void {
+    this.blocked = !call.write({ messages: messages.map(encodePaxosMessage) }, () => {
+      if (this.call !== call) return;
+      for (const message of messages) this.queuedEntries.remove(message);
+    });
   }
 }
 
