@@ -40,7 +40,7 @@ const OPTIONS = defineOptions({
     }),
     beside: option.string({
       summary:
-        'life, workflow, ordinary, peers, single, timeline, counts, python, durable, failover, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
+        'life, workflow, ordinary, peers, single, timeline, counts, python, breadth, durable, failover, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
     }),
     backlogMs: option.integer({

@@ -17,6 +17,14 @@ describe('formatMarkdown', () => {
     ]);
   });
 
+  it('gives each metric a line if there are more than eight', () => {
+    const markdown = formatMarkdown(
+      'abcdefghi'.split('').map((metric) => ({ scenario: 'calls', metric, contender: 'Synod', value: 1, unit: 'ms' })),
+    );
+
+    expect(markdown.split('\n').slice(0, 3)).toEqual(['| calls | Synod |', '|---|---:|', '| a (ms) | 1.00 |']);
+  });
+
   it('gives each scenario a table, and leaves out the rows that compare nothing', () => {
     const markdown = formatMarkdown([
       { scenario: 'disk', metric: 'flush', value: 1, unit: 'ms' },

@@ -1,10 +1,11 @@
 import type { Row } from './report.js';
 
 const FIGURE = new Intl.NumberFormat('en-US', { minimumSignificantDigits: 3, maximumSignificantDigits: 3 });
+const MAX_METRIC_COLUMNS = 8;
 
 /**
  * Formats the rows that compare contenders as Markdown. Each scenario becomes a table with a line for each contender
- * and a column for each metric.
+ * and a column for each metric, or the other way round if it has too many metrics for that.
  */
 export function formatMarkdown(rows: readonly Row[]): string {
   const compared = rows.filter(({ contender }) => contender !== undefined);
@@ -18,15 +19,22 @@ export function formatMarkdown(rows: readonly Row[]): string {
 }
 
 function formatTable(title: string, rows: readonly Row[]): string {
-  const headings = distinct(rows.map(headingOf));
-  const lines = distinct(rows.map(({ contender }) => contender)).map((contender) => {
-    const figures = headings.map((heading) => {
-      const row = rows.find((it) => it.contender === contender && headingOf(it) === heading);
+  const hasManyMetrics = distinct(rows.map(headingOf)).length > MAX_METRIC_COLUMNS;
+  const lineOf = hasManyMetrics ? headingOf : contenderOf;
+  const columnOf = hasManyMetrics ? contenderOf : headingOf;
+  const columns = distinct(rows.map(columnOf));
+  const lines = distinct(rows.map(lineOf)).map((line) => {
+    const figures = columns.map((column) => {
+      const row = rows.find((it) => lineOf(it) === line && columnOf(it) === column);
       return row === undefined ? '' : figureOf(row);
     });
-    return `| ${[contender, ...figures].join(' | ')} |`;
+    return `| ${[line, ...figures].join(' | ')} |`;
   });
-  return [`| ${[title, ...headings].join(' | ')} |`, `|---|${'---:|'.repeat(headings.length)}`, ...lines].join('\n');
+  return [`| ${[title, ...columns].join(' | ')} |`, `|---|${'---:|'.repeat(columns.length)}`, ...lines].join('\n');
+}
+
+function contenderOf({ contender = '' }: Row): string {
+  return contender;
 }
 
 function figureOf({ value, spread }: Row): string {

@@ -26,6 +26,27 @@ export function mainThreadSeconds(pid: number): number {
   return statOf(pid, `task/${String(pid)}/stat`).ownSeconds;
 }
 
+/**
+ * The CPU time of the threads that a process has now. The scheduler counts it in nanoseconds, whereas `cpuSeconds` rises
+ * in steps of 10 ms.
+ */
+export function threadsCpuSeconds(pid: number): number {
+  const nanosecondsOf = (thread: string): number => {
+    try {
+      return parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10);
+    } catch {
+      // The thread has exited.
+      return 0;
+    }
+  };
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + nanosecondsOf(thread), 0) / 1e9;
+}
+
+/** The CPU time of a process's children that have exited. */
+export function reapedCpuSeconds(pid: number): number {
+  return statOf(pid).reapedSeconds;
+}
+
 /** The CPU time of a process and of its children that have exited. */
 export function cpuSecondsWithReaped(pid: number): number {
   const { ownSeconds, reapedSeconds } = statOf(pid);

@@ -1,6 +1,7 @@
 import { measureArray } from './array.js';
 import { measureFlood } from './backlog/flood.js';
 import { measureRestart } from './backlog/restart.js';
+import { measureBreadth } from './breadth/breadth.js';
 import { measureConsole } from './console/console.js';
 import { measureCounts } from './counts/counts.js';
 import type { Grouping } from './counts/summary.js';
@@ -125,6 +126,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'one Celery application on Synod and on Redis: backlogs, latency, a chord, and the memory of its worker',
     byDefault: false,
     measure: measureCelery,
+  },
+  breadth: {
+    summary: 'the CPU time of pages, counts, bulk calls, schedulers, groups, tables and idle workers, beside Redis',
+    byDefault: false,
+    measure: measureBreadth,
   },
   durable: {
     summary: 'handlers with 1, 3 and 9 durable steps beside DBOS, Restate and Temporal, with one copy and with three',

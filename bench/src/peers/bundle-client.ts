@@ -13,9 +13,9 @@ export function bundleClient(checkout: string): string {
   return bundleEntryPoint(checkout, 'index');
 }
 
-/** Returns a temporary folder with this checkout's `@synod/client/bullmq`, and with the BullMQ of `peerPackages`. */
-export function bundleBullMqBackend(peerPackages: string): string {
-  const packages = bundleEntryPoint(ROOT, 'bullmq');
+/** Returns a temporary folder with a checkout's `@synod/client/bullmq`, and with the BullMQ of `peerPackages`. */
+export function bundleBullMqBackend(peerPackages: string, checkout = ROOT): string {
+  const packages = bundleEntryPoint(checkout, 'bullmq');
   symlinkSync(join(peerPackages, 'node_modules/bullmq'), join(packages, 'node_modules/bullmq'));
   return packages;
 }
