@@ -1,7 +1,8 @@
 import type { JobState } from 'bullmq';
 import { isFinal, type Job, type JobFilter } from '../../index.js';
 import { ifExpired, ignoring, missingJob, refuse, wrongState } from '../errors.js';
-import { ROOT_STEP, parseChildId, tokenLabelOf } from '../flows/ids.js';
+import { findFlowOfChild } from '../flows/find-flow.js';
+import { ROOT_STEP, parseChildId } from '../flows/ids.js';
 import { handlerOf, idOfKey, keyOf } from '../names.js';
 import { isNextRun } from '../schedulers/ids.js';
 import type { Scope } from '../scope.js';
@@ -24,20 +25,22 @@ export function findParent(scope: Scope, id: string): Promise<Job | undefined> {
 }
 
 async function findRecord(scope: Scope, id: string, view?: JobFilter['view']): Promise<Job | undefined> {
-  const job = SYNOD_ID.test(id) ? await getRecord(scope, id) : undefined;
+  const job = SYNOD_ID.test(id) ? await getRecord(scope, id) : await findGeneratedChild(scope, id);
   if (job && isVisible(scope, job)) return job;
   const holder = await findHolder(scope, id, view);
   if (holder?.spec.workflow) return findStep(scope, holder, ROOT_STEP);
   // A retry of the flow may have put the step back to waiting since its last job.
   const flow = holder?.parent && isFinal(holder.state) ? await getRecord(scope, holder.parent) : undefined;
   if (flow) return findStep(scope, flow, holder?.part ?? '');
-  if (holder && !isVisible(scope, holder)) return undefined;
-  if (holder) return view === 'summary' ? getRecord(scope, holder.jobId) : holder;
+  if (!holder || !isVisible(scope, holder)) return undefined;
+  return view === 'summary' ? getRecord(scope, holder.jobId) : holder;
+}
+
+async function findGeneratedChild(scope: Scope, id: string): Promise<Job | undefined> {
   const child = parseChildId(id);
   if (!child) return undefined;
-  const filter = { uniqueKey: keyOf('id', child.rootId), labels: tokenLabelOf(child.step) };
-  for await (const flow of scope.client.list({ ...filter, view: 'summary' })) return findStep(scope, flow, child.step);
-  return undefined;
+  const flow = await findFlowOfChild(scope, child.rootId, child.step);
+  return flow && findStep(scope, flow, child.step);
 }
 
 /** Like {@link findJob}, but throws BullMQ's errors if the job is missing or in another state. */
