@@ -11,6 +11,7 @@ import { reportOutcomeAndTail } from '../../waiting/outcome.js';
 import { waitForJob, waitTimeout } from '../../waiting/timed-wait.js';
 import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js';
 import { changesText, latestChanges } from '../security/audit.js';
+import { cancelTogether } from './cancel-together.js';
 import { addJobChangeCommands } from './job-change.js';
 import { addDelete } from './job-delete.js';
 import { addDownload } from './job-download.js';
@@ -87,8 +88,13 @@ function addCancel(job: UsageCommand, session: CliSession): void {
     .option(...FORCE_CANCEL);
   withExamples(command, [['synod job cancel ID --reason "wrong input"', 'cancel a job and record the reason']]);
   command.action(async (jobIds: string[], flags: { readonly reason?: string; readonly force?: boolean }) => {
+    const cancelledTogether = await cancelTogether(session.client, jobIds, flags);
     const cancelled: Cancelled[] = [];
     for (const jobId of jobIds) {
+      if (cancelledTogether.has(jobId)) {
+        cancelled.push({ jobId, alreadyFinal: false });
+        continue;
+      }
       try {
         cancelled.push({ jobId, ...(await session.client.cancel(jobId, flags)) });
       } catch (error) {
