@@ -24,12 +24,18 @@ Redis.prototype.sendCommand = function (command, ...rest) {
   return sendCommand.call(this, command, ...rest);
 };
 
-for (const method of ['submitBatch', 'cancel']) {
-  const original = SynodClient.prototype[method];
-  SynodClient.prototype[method] = function (...args) {
+function passAfterSending(prototype, method, point) {
+  const original = prototype[method];
+  prototype[method] = function (...args) {
     const reply = original.apply(this, args);
     // The request is then on its way, so the cluster may or may not act on it.
-    setImmediate(pass, method);
+    setImmediate(pass, point);
     return reply;
   };
 }
+
+passAfterSending(SynodClient.prototype, 'submitBatch', 'submitBatch');
+passAfterSending(SynodClient.prototype, 'cancel', 'cancel');
+const client = new SynodClient();
+passAfterSending(Object.getPrototypeOf(client.bulk), 'cancel', 'bulkCancel');
+client.close();

@@ -145,7 +145,7 @@ export function testMove(suite: Suite): void {
       const NODE_OPTIONS = `--require ${join(ROOT, 'e2e/src/harness/killed-mover.cjs')}`;
       for (const [flag, status, ...killPoints] of [
         ['--from', 3, 'batchStarted:2', 'batchEnding:2', 'submitBatch:4', 'submitBatch:1'],
-        ['--to', 0, 'batchStarted:2', 'cancel:400', 'batchEnding:2'],
+        ['--to', 0, 'batchStarted:2', 'bulkCancel:2', 'batchEnding:2'],
         ['--from', 3, 'batchEnding:1', 'batchStarted:2', 'cancel:1'],
       ] as const) {
         for (const KILL_AT of killPoints) {

@@ -10,7 +10,7 @@ export const JOBS_PER_REQUEST = 1_000;
  * was read. Returns the ids of the jobs that it has changed.
  */
 export async function actOnUnchanged(
-  jobs: readonly Job[],
+  jobs: readonly Pick<Job, 'jobId' | 'revision'>[],
   action: (selection: JobSelection) => Promise<BulkResult>,
 ): Promise<Set<string>> {
   const changedIds = new Set<string>();

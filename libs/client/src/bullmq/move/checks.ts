@@ -1,5 +1,4 @@
 // What the mover refuses.
-import { ignoring } from '../errors.js';
 import { handlerOf, queueNameOf, queueOfHandler } from '../names.js';
 import { readQueue, type Scope } from '../scope.js';
 import { readJournal } from './journal.js';
@@ -53,11 +52,11 @@ export async function checkPrefixIsNotForgotten({ name, scope, settings }: Queue
 }
 
 /**
- * Rejects unless the token may cancel jobs. A move to Redis would otherwise find that out only after it has copied a
- * batch, which would then be on both sides. The cluster checks the role before it looks for the job.
+ * Rejects unless the token may cancel jobs, and the coordinator takes revisions. A move to Redis would otherwise find
+ * that out only after it has copied a batch, which would then be on both sides. No job has the id that is named here.
  */
 export async function checkTokenMayCancel({ scope }: QueueMove): Promise<void> {
-  await scope.client.cancel('no-such-job').catch(ignoring('notFound'));
+  await scope.client.bulk.cancel({ jobIds: ['j0000000000000000'], ifRevisions: [1] });
 }
 
 /** Refuses while the source has a worker or an active job. A worker could start a job that has just been copied. */
