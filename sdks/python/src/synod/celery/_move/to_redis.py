@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypedDict
 
 import synod
 from synod.celery._messages import handler_name, queue_name, task_labels
@@ -25,7 +25,15 @@ from synod.celery._nodes import online_nodes, queues_of
 from synod.celery._revocations import PURGED, UNSTARTED
 
 if TYPE_CHECKING:
-    from synod.models import Job, JobFilter
+    from synod.models import Job, JobState
+
+
+class _Conditions(TypedDict):
+    """The conditions that select a queue's tasks, in a count and in a list."""
+
+    queue: str
+    states: list[JobState]
+    child_jobs: bool
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,7 +66,7 @@ class QueueToRedis:
         self._client = synod.default_client()
         self._publisher = RedisPublisher(broker, queue)
         self._handlers = {handler_name(name) for name in options.app.tasks}
-        self._unfinished: JobFilter = {
+        self._unfinished: _Conditions = {
             "queue": queue_name(queue),
             "states": UNFINISHED,
             "child_jobs": True,
