@@ -23,6 +23,7 @@ const ENUMS = {
   ExecutionMode: {},
   FiringOutcome: {},
   JobGrouping: {},
+  JobSort: {},
   JobState: { fallback: 'unknown' },
   LimitsPolicy: {},
   LogStreamName: { from: 'LogStream' },

@@ -63,6 +63,10 @@ export const WORKERS = [
     rows: [
       ['Body of a request', bytes(ROUTE, 'BODY_MAX_BYTES')],
       ['Body that holds the definitions of jobs', bytes(ROUTE, 'JOBS_BODY_MAX_BYTES')],
+      [
+        'Jobs in a [sorted list](queues.md#sorted-lists) without an index, through any API',
+        count(WIRE, 'SORT_MAX_JOBS'),
+      ],
       ['Levels of nesting in a body', count('apps/coordinator/src/api/http/validation.ts', 'MAX_LEVELS')],
       [
         'List of workers, queues, tokens or notifications without `pageSize`',

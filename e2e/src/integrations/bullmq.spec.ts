@@ -15,6 +15,7 @@ import { testDifferences } from './bullmq-differences.spec-support.js';
 import { testKeptWork } from './bullmq-kept-work.spec-support.js';
 import { testLimitKeys } from './bullmq-limit-keys.spec-support.js';
 import { testMove } from './bullmq-move.spec-support.js';
+import { testPages } from './bullmq-pages.spec-support.js';
 import { testPreload } from './bullmq-preload.spec-support.js';
 import { documentedStatuses, readDeclarations } from './bullmq-surface.js';
 
@@ -1006,6 +1007,8 @@ describe('BullMQ on a cluster that requires tokens', () => {
     await untilCounts({ delayed: 1 });
     expect(await read(job)).toMatchObject({ delay: 366 * 24 * HOUR_MS, attemptsMade: 1 });
   });
+
+  testPages({ newQueue: () => queue, open });
 
   testMove({ cluster: () => cluster, programs, token: (role) => tokens[role], open });
 

@@ -66,6 +66,7 @@ export type {
   JobEvent,
   JobFilter,
   JobGrouping,
+  JobSort,
   JobLines,
   JobOptions,
   JobState,

@@ -37,6 +37,7 @@ export const containerNetworks = enumCodec(ENUM_NAMES.ContainerNetwork);
 export const executionModes = enumCodec(ENUM_NAMES.ExecutionMode);
 export const firingOutcomes = enumCodec(ENUM_NAMES.FiringOutcome);
 export const jobViews = enumCodec(ENUM_NAMES.JobView);
+export const jobSorts = enumCodec(ENUM_NAMES.JobSort);
 export const jobStates = enumCodec(ENUM_NAMES.JobState);
 export const limitsPolicies = enumCodec(ENUM_NAMES.LimitsPolicy);
 export const nodeKinds = enumCodec(ENUM_NAMES.NodeKind);

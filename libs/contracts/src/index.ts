@@ -267,3 +267,5 @@ export { AMOUNT_MAX, CPUS_MAX } from './specs/demands.js';
 export type { ScheduleFilter } from './schedules/schedules.js';
 export { countWaitingStepsFromWire, listWaitingStepsFromWire } from './workflows/waiting-steps.js';
 export type { WaitingStepsFilter, WaitingStepsQuery } from './workflows/waiting-steps.js';
+export { sortedTokenToWire } from './jobs/job-sorting.js';
+export type { Sorting } from './jobs/job-sorting.js';

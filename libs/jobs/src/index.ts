@@ -350,7 +350,7 @@ export type {
 } from './model/records/workers/worker.js';
 export { isSchedulable } from './model/records/workers/worker.js';
 export { isHeldByPatch, needsAttention } from './model/records/jobs/needs-attention.js';
-export { listOrder, matchesFilter, scheduleIdOf } from './model/records/jobs/job-filter.js';
+export { listOrder, selectsFinishedJobs, matchesFilter, scheduleIdOf } from './model/records/jobs/job-filter.js';
 export type { ReviewIncidents } from './model/commands/notification-commands.js';
 export { incidentDueMs, isRecovering } from './services/notifications/incidents.js';
 export { ALERTS } from './model/records/cluster/notification.js';
@@ -545,3 +545,6 @@ export { mayBeRetry } from './model/records/cluster/write-try.js';
 export type { Execution, SubmissionKey, WriteTry } from './model/records/cluster/write-try.js';
 export type { WriteEffect } from './state-machine/state-machine-port.js';
 export { isEffect, submissionKeyOf } from './features/writes/apply-write.js';
+export { compareRanked, rankOf, SORTED_STATES } from './model/records/jobs/job-sort.js';
+export type { JobSort, RankedJob } from './model/records/jobs/job-sort.js';
+export type { SortedIndex, SortedRange } from './features/jobs/sorted-jobs-view.js';

@@ -268,6 +268,9 @@ export const REPLY_ITEM_MAX_BYTES = 7.5 * MIB;
 
 /** The maximum number of jobs in one page of ListJobs. */
 export const PAGE_MAX_JOBS = 1_000;
+
+/** The most matching jobs that ListJobs sorts if no index has their order. */
+export const SORT_MAX_JOBS = 50_000;
 /** The maximum number of jobs that one bulk request, such as cancelling all jobs that match a filter, may change. */
 export const BULK_MAX_JOBS = 10_000;
 /** The most unique keys in the filter of a count or a bulk action. Each takes a search of its own. */

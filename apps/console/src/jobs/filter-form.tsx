@@ -3,10 +3,11 @@ import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Cluster } from '../api/types.js';
 import { Field, Form, Select, toggled, useFields } from '../components/fields.js';
-import { navigate } from '../shell/router.js';
+import { navigate, parameter } from '../shell/router.js';
 import { spaced } from '../text/format.js';
 import { timeField } from '../text/times.js';
 import { isoOf, type JobFilter } from './job-filter.js';
+import { SortSelect } from './job-sort.js';
 import { useStateCounts } from './state-counts.js';
 
 const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'];
@@ -31,7 +32,9 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
   const apply = (changes: Partial<JobFilter> = {}) => {
     const labels = values.labels.split(',').map((label) => label.trim());
     const times = { since: isoOf(values.since), until: isoOf(values.until) };
-    navigate(withQuery('/jobs', { ...values, states: filter.states, labels, ...times, ...changes }));
+    // An order has its own states, and can't list outdated runs.
+    const sort = changes.states || changes.outdated ? '' : parameter('sort');
+    navigate(withQuery('/jobs', { ...values, states: filter.states, labels, ...times, sort, ...changes }));
   };
   const submit = () => (JOB_ID.test(values.text.trim()) ? navigate(path`/jobs/${values.text.trim()}`) : apply());
   return (
@@ -56,6 +59,7 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
           <Field label="Submitted since" type="datetime-local" {...bind('since')} />
           <Field label="Submitted before" type="datetime-local" {...bind('until')} />
           <Select label="Workflows and arrays" options={PARENT_FORMS} {...bind('childJobs')} />
+          <SortSelect sort={parameter('sort')} />
         </div>
       )}
       <div class="row" role="group" aria-label="States">

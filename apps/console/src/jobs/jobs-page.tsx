@@ -14,6 +14,7 @@ import { BulkDialog, VERBS } from './bulk-dialog.js';
 import { CountDialog } from './count-dialog.js';
 import { FilterForm } from './filter-form.js';
 import { filterOf, type JobFilter } from './job-filter.js';
+import { SORT_TITLES } from './job-sort.js';
 import { JobTable } from './job-table.js';
 
 export function JobsPage({ cluster }: { cluster: Live<Cluster> }) {
@@ -29,14 +30,14 @@ export function JobsPage({ cluster }: { cluster: Live<Cluster> }) {
           The limit key in this address is empty. Give a key under Filters, or search without one.
         </p>
       ) : (
-        <Found key={address.value.search} filter={filter} pageToken={parameter('pageToken')} />
+        <Found key={address.value.search} filter={filter} sort={parameter('sort')} pageToken={parameter('pageToken')} />
       )}
     </Page>
   );
 }
 
-function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) {
-  const live = useLive<JobList>(withQuery('/v1/jobs', { ...filter, pageToken, view: 'summary', pageSize: 50 }), [
+function Found({ filter, sort, pageToken }: { filter: JobFilter; sort: string; pageToken: string }) {
+  const live = useLive<JobList>(withQuery('/v1/jobs', { ...filter, sort, pageToken, view: 'summary', pageSize: 50 }), [
     'jobs',
   ]);
   // Freeze the list while any jobs are selected, so that rows don't move under the pointer.
@@ -45,8 +46,8 @@ function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) 
   const verbs = VERBS.filter((verb) => may(`${verb.toLowerCase()}Jobs`));
   const toggle = (jobId: string) => select({ ids: toggled(ids, jobId), held: shown.data });
   const clear = () => select({ ids: [] });
-  // Counts and bulk actions don't take the filter `outdated`, so they would reach more jobs than the list shows.
-  const offersActions = ids.length > 0 || filter.outdated === '';
+  // Counts and bulk actions don't take `outdated` or `sort`, so they would reach other jobs than the list shows.
+  const offersActions = ids.length > 0 || (filter.outdated === '' && sort === '');
   const actions = offersActions && (
     <>
       {ids.length > 0 ? (
@@ -70,13 +71,13 @@ function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) 
     </>
   );
   return (
-    <Card title={ids.length > 0 ? `${ids.length} selected` : 'Newest first'} actions={actions}>
+    <Card title={ids.length > 0 ? `${ids.length} selected` : (SORT_TITLES[sort] ?? 'Jobs')} actions={actions}>
       <Loaded from={shown}>
         {({ jobs, nextPageToken, notKept }) => (
           <>
             <JobTable
               jobs={jobs}
-              empty={nextPageToken ? 'None so far. Older jobs may match.' : 'No job matches.'}
+              empty={nextPageToken ? `None so far. ${sort ? 'Further' : 'Older'} jobs may match.` : 'No job matches.'}
               selection={verbs.length > 0 ? { ids, toggle } : undefined}
             />
             <NotKeptNote notKept={notKept} />
@@ -84,12 +85,12 @@ function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) 
               <nav class="row" aria-label="Pages">
                 {pageToken && (
                   <a class="button" href={withBase(here({ pageToken: '' }))}>
-                    Newest
+                    {sort ? 'First' : 'Newest'}
                   </a>
                 )}
                 {nextPageToken && (
                   <a class="button" href={withBase(here({ pageToken: nextPageToken }))}>
-                    Older
+                    {sort ? 'Next' : 'Older'}
                   </a>
                 )}
               </nav>

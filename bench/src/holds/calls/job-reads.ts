@@ -22,6 +22,9 @@ export const JOB_READ_CALLS = {
       await send(`the queue ${queue}`, { ...page, queue });
     for (const parent of PARENTS) await send(`the children of ${parent}`, { ...page, parent: largeJobs[parent] });
     await send('a text that no job has', { ...page, text: 'nowhere', childJobs: true });
+    for (const sort of ['JOB_SORT_DUE', 'JOB_SORT_PRIORITY'] as const)
+      await send(`the end of a backlog by ${sort}`, { ...page, queue: 'backlog', sort, reverse: true, offset: 1_000 });
+    await send('failures by their end', { ...page, queue: 'failures', sort: 'JOB_SORT_FINISHED' });
     await send('a rare label', { ...page, labels: { customer: 'customer-7' } });
     await send('jobs that await a signal', { ...page, awaitingSignal: true });
     await send('the runs of a day', { ...page, date: daysAgo(2) });

@@ -6,6 +6,15 @@ export async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]>
   return all;
 }
 
+/** Returns the first `count` items, without asking for the one after them. `count` must be at least 1. */
+export async function take<Item>(items: AsyncIterable<Item>, count: number): Promise<Item[]> {
+  const taken: Item[] = [];
+  for await (const item of items) {
+    if (taken.push(item) >= count) break;
+  }
+  return taken;
+}
+
 /** Returns a range as BullMQ gives it: `end` is inclusive, and negative positions count from the end. */
 export function rangeOf<Item>(items: readonly Item[], start: number, end: number): Item[] {
   return items.slice(start, end === -1 ? undefined : end + 1);

@@ -41,6 +41,7 @@ export type {
   ExecutionMode,
   FiringOutcome,
   JobGrouping,
+  JobSort,
   JobState,
   LimitsPolicy,
   LogStreamName,

@@ -143,6 +143,17 @@ export type FiringOutcome = 'fired' | 'caughtUp' | 'skipped' | 'missed' | 'notTa
 export type JobGrouping = 'state' | 'queue' | 'schedule' | 'worker';
 
 /**
+ * The order of a list of jobs. Each order selects the jobs in certain states.
+ * - `finished`: Finished jobs, starting with the one that finished last. Of jobs that finished together, the
+ * newest comes first.
+ * - `due`: Waiting jobs, starting with the one whose wait ends first. Of jobs that are due together, the oldest
+ * comes first.
+ * - `priority`: Ready jobs, starting with the highest priority. Of jobs with the same priority, the oldest
+ * comes first.
+ */
+export type JobSort = 'finished' | 'due' | 'priority';
+
+/**
  * The state of a job. `succeeded`, `failed`, `cancelled` and `expired` are final.
  * - `unknown`: A value that only a newer cluster knows.
  */
@@ -597,6 +608,22 @@ export interface JobFilter {
    * steps too. An empty key is refused.
    */
   readonly limitKey?: string;
+  /** Sorts the jobs by something other than their submission. A sorted list has child jobs too. */
+  readonly sort?: JobSort;
+  /** If true, reverses the order of `sort`. */
+  readonly reverse?: boolean;
+  /**
+   * The number of jobs to skip at the start of a sorted list. A request with a page token doesn't skip them
+   * again.
+   */
+  readonly offset?: number;
+  /** If true, selects only the jobs whose priority is not 0. If false, selects only the jobs whose priority is 0. */
+  readonly prioritized?: boolean;
+  /**
+   * If true, selects only the jobs that have finished under a keep policy, or under their queue's limit on
+   * finished jobs.
+   */
+  readonly kept?: boolean;
 }
 
 /** Describes how, where and when a job runs. */

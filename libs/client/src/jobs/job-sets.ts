@@ -9,7 +9,10 @@ import { checkedSelection } from '../convert/selection.js';
 import type { BulkResult, JobCounts, JobFilter, JobGrouping, JobStats, StatsQuery } from '../generated/api-types.js';
 
 /** Selects the jobs that match all of the given conditions. */
-export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent' | 'oldestFirst'> & {
+export type JobSetFilter = Omit<
+  JobFilter,
+  'view' | 'pageSize' | 'parent' | 'oldestFirst' | 'sort' | 'reverse' | 'offset' | 'prioritized' | 'kept'
+> & {
   /** Only jobs with one of these unique keys, at most 1,000. It excludes `uniqueKey`. */
   readonly uniqueKeys?: readonly string[] | undefined;
 };

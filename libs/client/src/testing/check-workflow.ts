@@ -34,6 +34,6 @@ function checkSteps(steps: readonly WireStep[]): void {
   }
 }
 
-function needsCluster(what: string): SynodClientError {
+export function needsCluster(what: string): SynodClientError {
   return clientError('unimplemented', `a TestClient can't run ${what}: use synod dev`);
 }

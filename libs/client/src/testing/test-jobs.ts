@@ -28,6 +28,7 @@ import { recordedOutcome, recordEnd } from './attempt-ends.js';
 import { refuseOtherHandlers } from './other-handlers.js';
 import { cancelsStarted, findSupersededJobs } from './cancel-policy.js';
 import { nameOf, partInputOf } from './child-inputs.js';
+import { needsCluster } from './check-workflow.js';
 import { clusterRules, type CheckedFilter } from './cluster-rules.js';
 import { planRetry, type JournalCut } from './journals/plan-retry.js';
 import { SkippedTimeouts } from './journals/skipped-timeouts.js';
@@ -191,7 +192,10 @@ export class TestJobs {
 
   *list(given: JobFilter): Generator<Job, void, undefined> {
     const request = writeListJobsRequest(checked('ListJobsRequest', given as GivenListJobsRequest));
-    const { filter, outdated } = readRequest(methods().ListJobs, request, clusterRules.listJobsFromWire);
+    const { filter, outdated, sorting } = readRequest(methods().ListJobs, request, clusterRules.listJobsFromWire);
+    if (sorting) throw needsCluster('listing by sort');
+    if (filter.kept) throw needsCluster('listing by kept');
+    if (filter.prioritized !== undefined) throw needsCluster('listing by prioritized');
     // No run is outdated here, because no run waits for another.
     if (outdated) return;
     for (const found of this.matching(filter)) yield withoutStoredResults(recordOf(found));

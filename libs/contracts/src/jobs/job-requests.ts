@@ -16,6 +16,8 @@ import type {
 } from '@synod/wire';
 import { jobViews } from '../enums.js';
 import { readFilter, FILTER_VALUE_RULE } from './job-filter.js';
+import { readSorting, refuseToken, sortedFilter } from './job-sorting.js';
+import type { Sorting } from './job-sorting.js';
 import { readClearOutput } from './clear-output.js';
 import { ContextFreeHasher } from './inherited-keys.js';
 import { readCorrection } from './payload-correction.js';
@@ -373,6 +375,8 @@ export interface ListJobsQuery {
   readonly summary: boolean;
   /** Set if only outdated runs are listed. That is no part of `filter`, because a job's record doesn't tell. */
   readonly outdated?: true;
+  /** Set for a list that is not in the order of submission. Its cursor takes the place of `beforeJobId`. */
+  readonly sorting?: Sorting;
   /**
    * Where the page starts. Normally it is a job id, and the list goes on after that job, in its order. When listing
    * the children of one job (`filter.parent`), it is the index of the child to continue from. Undefined for the first
@@ -388,12 +392,18 @@ export function listJobsFromWire(request: WireListJobsRequest): ListJobsQuery {
     max: PAGE_MAX_JOBS,
     fallback: PAGE_DEFAULT_JOBS,
   });
-  const filter: JobFilter = { ...readFilter(request, violations), ...(request.oldestFirst && { oldestFirst: true }) };
-  const before = request.pageToken;
+  const selected: JobFilter = {
+    ...readFilter(request, violations),
+    ...(request.oldestFirst && { oldestFirst: true }),
+    ...(typeof request.prioritized === 'boolean' && { prioritized: request.prioritized }),
+    ...(request.kept && { kept: true }),
+  };
+  const sorting = readSorting(request, violations);
+  const filter = sorting ? sortedFilter(selected, sorting.sort, violations) : selected;
+  const before = sorting ? '' : request.pageToken;
   const parent = violations.text('', 'parent', request.parent, { ...JOB_ID_RULE, required: false });
   const isToken = parent === '' ? parseJobId(before) !== undefined : /^\d{1,7}$/.test(before);
-  if (before !== '' && !isToken)
-    violations.add('', 'page_token', 'is not a token that this list returned: pass on next_page_token unchanged');
+  if (before !== '' && !isToken) refuseToken(violations);
   if (request.outdated && (parent !== '' || filter.childJobs || filter.awaitingSignal))
     violations.add('', 'outdated', 'selects whole runs: leave out parent, child_jobs and awaiting_signal');
   const summary = jobViews.fromWire(request.view) === 'summary';
@@ -403,6 +413,7 @@ export function listJobsFromWire(request: WireListJobsRequest): ListJobsQuery {
     limit,
     summary,
     ...(request.outdated && { outdated: true }),
+    ...(sorting && { sorting }),
     beforeJobId: before === '' ? undefined : before,
   };
 }

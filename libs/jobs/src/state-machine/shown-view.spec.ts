@@ -87,6 +87,18 @@ describe('the view for users', () => {
     expect(cluster.pageThrough('ready')).toEqual(jobIds.slice(2));
   });
 
+  it('has the prefetched jobs that wait for a slot in the order by priority', () => {
+    const cluster = new Cluster();
+    const jobIds = cluster.fill();
+    const index = { queue: 'default', sort: 'priority' } as const;
+    const range = { descending: false, after: undefined, skip: 1, limit: 10 };
+    const sorted = () => cluster.shown.sortedJobs.read(index, range).map(({ jobId }) => jobId);
+    expect(cluster.shown.sortedJobs.build(index, Infinity)).toBe(true);
+    expect(sorted()).toEqual(jobIds.slice(3));
+    cluster.report('w1', cluster.attemptOf(jobIds[1] as JobId), { end: anEnd('succeeded') });
+    expect(sorted()).toEqual(jobIds.slice(4));
+  });
+
   it("counts prefetched jobs among their queue's ready jobs and priorities", () => {
     const cluster = new Cluster();
     const jobIds = cluster.fill({ priority: 3 });

@@ -50,6 +50,7 @@ import type { AwaitedRun } from '../model/records/schedules/awaited-run.js';
 import type { ValuesView } from '../services/values/values-view.js';
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
+import type { SortedJobsView } from '../features/jobs/sorted-jobs-view.js';
 import type { KeptJobsView } from '../features/deletion/kept-jobs-view.js';
 import type { Execution } from '../model/records/cluster/write-try.js';
 
@@ -109,6 +110,7 @@ export interface JobsView {
   readonly definitions: DefinitionsView;
   readonly deletions: DeletionsView;
   readonly keptJobs: KeptJobsView;
+  readonly sortedJobs: SortedJobsView;
   readonly sharing: SharingView;
   /** The handlers whose jobs are taken from their queues in turn, instead of oldest first. */
   readonly handlersInTurn: ReadonlySet<string>;

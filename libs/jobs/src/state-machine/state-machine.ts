@@ -91,6 +91,7 @@ import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import { keyOf as keyOfWrite } from '../features/writes/apply-write.js';
 import { changedJobIdsOf } from '../features/writes/changed-jobs.js';
 import type { ScheduledSpec } from '../model/tables/schedules/schedule-table.js';
+import { sortedJobsView } from '../features/jobs/sorted-jobs-view.js';
 import { keptJobsView } from '../features/deletion/kept-jobs-view.js';
 import { TransitionChecker } from '../life-cycle/transition-checker.js';
 import type { TransitionListener } from '../life-cycle/transition-checker.js';
@@ -191,6 +192,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly values = valuesView(() => this.state);
   readonly secrets = secretsView(() => this.state);
   readonly keptJobs = keptJobsView(() => this.state);
+  readonly sortedJobs = sortedJobsView(() => this.state);
   readonly limits = limitsView(() => this.state);
   readonly queueKeys = queueKeysView(() => this.state);
   readonly keptRuns = keptRunsView(() => this.state);

@@ -99,6 +99,12 @@ export const REQUEST_ERRORS = {
     meaning: 'The cursor is not one that a watch for events has returned.',
     action: "Pass an event's cursor unchanged, or start without one.",
   },
+  TOO_MANY_TO_SORT: {
+    status: 'FAILED_PRECONDITION',
+    retry: 'no',
+    meaning: 'No index has the order of this sorted list, and too many jobs have to be read to sort them.',
+    action: 'Name a queue, or select fewer jobs.',
+  },
   CURSOR_OUTDATED: {
     status: 'OUT_OF_RANGE',
     retry: 'no',

@@ -4021,6 +4021,11 @@ export interface GivenListJobsRequest {
   readonly needsAttention?: boolean | undefined;
   readonly oldestFirst?: boolean | undefined;
   readonly limitKey?: string | undefined;
+  readonly sort?: Word<'JobSort'> | undefined;
+  readonly reverse?: boolean | undefined;
+  readonly offset?: number | undefined;
+  readonly prioritized?: boolean | undefined;
+  readonly kept?: boolean | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -4046,6 +4051,11 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     needsAttention: given.needsAttention,
     oldestFirst: given.oldestFirst,
     limitKey: given.limitKey,
+    sort: given.sort && ENUM_NAMES.JobSort[given.sort],
+    reverse: given.reverse,
+    offset: given.offset,
+    prioritized: given.prioritized,
+    kept: given.kept,
   };
 }
 

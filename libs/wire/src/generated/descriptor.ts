@@ -8338,6 +8338,11 @@ const schema: unknown = {
                   "oneof": [
                     "limitKey"
                   ]
+                },
+                "_prioritized": {
+                  "oneof": [
+                    "prioritized"
+                  ]
                 }
               },
               "fields": {
@@ -8444,7 +8449,38 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "sort": {
+                  "type": "JobSort",
+                  "id": 520
+                },
+                "reverse": {
+                  "type": "bool",
+                  "id": 521
+                },
+                "offset": {
+                  "type": "uint32",
+                  "id": 522
+                },
+                "prioritized": {
+                  "type": "bool",
+                  "id": 523,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "kept": {
+                  "type": "bool",
+                  "id": 524
                 }
+              }
+            },
+            "JobSort": {
+              "values": {
+                "JOB_SORT_UNSPECIFIED": 0,
+                "JOB_SORT_FINISHED": 1,
+                "JOB_SORT_DUE": 2,
+                "JOB_SORT_PRIORITY": 3
               }
             },
             "JobView": {

@@ -218,6 +218,7 @@ export interface ProtoGrpcType {
       JobFilter: MessageTypeDefinition<_synod_v1_JobFilter, _synod_v1_JobFilter__Output>
       JobGrouping: EnumTypeDefinition
       JobService: SubtypeConstructor<typeof grpc.Client, _synod_v1_JobServiceClient> & { service: _synod_v1_JobServiceDefinition }
+      JobSort: EnumTypeDefinition
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
       JobView: EnumTypeDefinition

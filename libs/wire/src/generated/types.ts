@@ -261,6 +261,7 @@ export type { SubmissionAnswer as WireSubmissionAnswerInput, SubmissionAnswer__O
 export type { GetJobRequest as WireGetJobRequestInput, GetJobRequest__Output as WireGetJobRequest } from './synod/v1/GetJobRequest.js';
 export type { GetJobResponse as WireGetJobResponseInput, GetJobResponse__Output as WireGetJobResponse } from './synod/v1/GetJobResponse.js';
 export type { ListJobsRequest as WireListJobsRequestInput, ListJobsRequest__Output as WireListJobsRequest } from './synod/v1/ListJobsRequest.js';
+export type { JobSort as WireJobSortInput, JobSort__Output as WireJobSort } from './synod/v1/JobSort.js';
 export type { JobView as WireJobViewInput, JobView__Output as WireJobView } from './synod/v1/JobView.js';
 export type { ListJobsResponse as WireListJobsResponseInput, ListJobsResponse__Output as WireListJobsResponse } from './synod/v1/ListJobsResponse.js';
 export type { CancelJobRequest as WireCancelJobRequestInput, CancelJobRequest__Output as WireCancelJobRequest } from './synod/v1/CancelJobRequest.js';

@@ -220,6 +220,11 @@ export const ENUM_NAMES = {
     find: 'LEADER_HINT_FIND',
     leave: 'LEADER_HINT_LEAVE',
   },
+  JobSort: {
+    finished: 'JOB_SORT_FINISHED',
+    due: 'JOB_SORT_DUE',
+    priority: 'JOB_SORT_PRIORITY',
+  },
   JobView: {
     full: 'JOB_VIEW_FULL',
     summary: 'JOB_VIEW_SUMMARY',

@@ -122,6 +122,16 @@ payload, headers and output. It keeps only the last attempt and the first eight 
 truncates long commands and values."""
 
 
+JobSort: TypeAlias = Literal["finished", "due", "priority"]
+"""The order of a list of jobs. Each order selects the jobs in certain states.
+- `finished`: Finished jobs, starting with the one that finished last. Of jobs that finished
+together, the newest comes first.
+- `due`: Waiting jobs, starting with the one whose wait ends first. Of jobs that are due together,
+the oldest comes first.
+- `priority`: Ready jobs, starting with the highest priority. Of jobs with the same priority, the
+oldest comes first."""
+
+
 LogStream: TypeAlias = Literal["stdout", "stderr"]
 """One of an attempt's two output streams."""
 
@@ -1184,6 +1194,19 @@ class ListOptions(TypedDict, total=False):
     limit_key: str
     """Only jobs with this limit key. Without `queue`, it matches in all queues. Set child_jobs to find
     workflow steps too. An empty key is refused."""
+    sort: JobSort
+    """Sorts the jobs by something other than their submission. A sorted list has child jobs too."""
+    reverse: bool
+    """If true, reverses the order of `sort`."""
+    offset: int
+    """The number of jobs to skip at the start of a sorted list. A request with a page token doesn't skip
+    them again."""
+    prioritized: bool
+    """If true, selects only the jobs whose priority is not 0. If false, selects only the jobs whose
+    priority is 0."""
+    kept: bool
+    """If true, selects only the jobs that have finished under a keep policy, or under their queue's limit
+    on finished jobs."""
 
 
 class CancelOptions(TypedDict, total=False):

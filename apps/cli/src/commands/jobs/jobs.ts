@@ -1,4 +1,4 @@
-import type { Job, NotKept } from '@synod/client';
+import type { Job, JobSort, NotKept } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../../flags/flags.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../../job-options/job-filter-flags.js';
@@ -14,11 +14,17 @@ import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js'
 import { outdatedDaysOf, repairAdvice } from '../cluster/repair-advice.js';
 
 const limit = option.integer({ summary: '', min: 1, max: 100_000, unit: 'jobs' });
+const offset = option.integer({ summary: '', min: 0, max: 1_000_000_000, unit: 'jobs' });
+const sort = option.choice({ summary: '', choices: ['finished', 'due', 'priority'] });
 
 interface JobsFlags extends WatchFlags, FilterFlags {
   readonly parent?: string;
   readonly outdated?: boolean;
   readonly oldestFirst?: boolean;
+  readonly sort?: JobSort;
+  readonly reverse?: boolean;
+  readonly offset?: number;
+  readonly kept?: boolean;
   readonly limit: number;
 }
 
@@ -29,6 +35,14 @@ export function addJobsCommand(root: UsageCommand, session: CliSession): void {
     .option('--outdated', 'only runs of schedules that have used a day which has changed since, and need a repair')
     .option('--parent <id>', 'list the steps, array tasks or called jobs of this job, in order')
     .option('--oldest-first', 'list the jobs in the order of their submission')
+    .option(
+      '--sort <order>',
+      'finished (finished jobs, latest first), due (waiting jobs, soonest first) or priority (ready jobs, highest first)',
+      checked('--sort', sort),
+    )
+    .option('--reverse', 'reverse the order of --sort')
+    .option('--offset <number>', 'with --sort, the number of jobs to skip', checked('--offset', offset))
+    .option('--kept', "only jobs that have finished under a keep policy or their queue's limit on finished jobs")
     .option('--limit <number>', 'maximum number of jobs to list', checked('--limit', limit), 50);
   withExamples(command, [
     ['synod jobs --state running,assigned', 'list the jobs in progress'],
@@ -41,6 +55,7 @@ export function addJobsCommand(root: UsageCommand, session: CliSession): void {
     ['synod jobs --unique-key scan:7 --limit 1', 'show the newest job with a key of your own'],
     ['synod jobs --queue builds --limit-key acme', "list one customer's jobs"],
     ['synod jobs --state failed --since 2h', 'list recent failures'],
+    ['synod jobs --queue mail --sort due', 'list the waiting jobs that are due next'],
     ['synod jobs --queue night --limit 10 --output json', "print a queue's ten newest jobs as JSON"],
   ]);
   addWatchFlag(command).action(async (flags: JobsFlags) =>
@@ -64,6 +79,10 @@ async function list(session: CliSession, flags: JobsFlags): Promise<{ jobs: Job[
     ...(flags.parent === undefined ? {} : { parent: flags.parent.trim() }),
     ...(flags.outdated ? { outdated: true } : {}),
     ...(flags.oldestFirst ? { oldestFirst: true } : {}),
+    ...(flags.sort === undefined ? {} : { sort: flags.sort }),
+    ...(flags.reverse ? { reverse: true } : {}),
+    ...(flags.offset === undefined ? {} : { offset: flags.offset }),
+    ...(flags.kept ? { kept: true } : {}),
     pageSize: Math.min(flags.limit, 1_000),
     ...(session.structured ? {} : { view: 'summary' as const }),
   };
@@ -74,7 +93,7 @@ async function list(session: CliSession, flags: JobsFlags): Promise<{ jobs: Job[
   return { jobs, notKept };
 }
 
-function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAttention }: JobsFlags) {
+function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAttention, sort }: JobsFlags) {
   const { paint } = session;
   const leading = [
     { title: 'job', value: (job: Job) => jobName(job) },
@@ -111,8 +130,15 @@ function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAtt
     { title: 'exit', value: exitOf, align: 'right' as const, dispensable: 3 },
     { title: 'submitted', value: submitted(localTime), narrow: submitted(shortLocalTime), dispensable: 5 },
     { title: 'took', value: took, align: 'right' as const, dispensable: 2 },
+    ...(sort === undefined ? [] : [{ title: sort, value: SORTED_VALUES[sort] }]),
   ];
 }
+
+const SORTED_VALUES: Readonly<Record<JobSort, (job: Job) => string>> = {
+  finished: (job) => localTime(job.finishedAtMs),
+  due: (job) => localTime(job.waitsUntilMs),
+  priority: (job) => String(job.spec.priority ?? 0),
+};
 
 /** Returns the column of limit keys, or no column if it would be empty. A key is quoted as in `queue keys`. */
 function keyColumns(jobs: readonly Job[]) {

@@ -22,13 +22,14 @@ import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/
 import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/permissions.js';
 import { duration } from '../../api/http/query-time.js';
 import { notKeptOf, ofPage } from '../../api/not-kept.js';
+import type { NotKept } from '../../api/not-kept.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { leaderWaitMs, patienceOf } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { showValuesOfJob } from '../../api/shown-values.js';
 import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
-import type { JobsPage } from '../../kernel/history/list-jobs.js';
+import type { JobsPage, ListJobsOptions } from '../../kernel/history/list-jobs.js';
 import type { MemoryCheck } from '../../kernel/memory/memory-check.js';
 import type { CountLoaded, ReadMemory } from '../../kernel/memory/read-memory.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
@@ -64,6 +65,7 @@ import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { historyIncomplete } from './matching-jobs.js';
 import { listCalledJobs } from './list-called-jobs.js';
 import { listOutdated } from './list-outdated.js';
+import { listSorted } from './list-sorted.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission } from './read-submission.js';
 import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
@@ -200,7 +202,20 @@ export function jobRpcs(modules: JobRpcModules) {
         path: '/v1/jobs',
         tag: 'jobs',
         summary: 'List jobs, by default newest first, a page at a time',
-        inQuery: ['pageSize', 'pageToken', ...FILTER_FIELDS, 'outdated', 'parent', 'view', 'oldestFirst'],
+        inQuery: [
+          'pageSize',
+          'pageToken',
+          ...FILTER_FIELDS,
+          'outdated',
+          'parent',
+          'view',
+          'oldestFirst',
+          'sort',
+          'reverse',
+          'offset',
+          'prioritized',
+          'kept',
+        ],
         times: SUBMITTED_TIMES,
       },
       handler: unary((request, call) => listVisible(modules, request, call)),
@@ -315,10 +330,16 @@ async function listHere(
   return {
     jobs: await mapInSlices(jobs, jobToWire),
     nextPageToken,
-    notKept: filter.oldestFirst
-      ? ofPage(notKept, jobs.toReversed(), query.beforeJobId === undefined)
-      : ofPage(notKept, jobs, nextPageToken === ''),
+    notKept: notKeptOfPage(notKept, query, { jobs, nextPageToken }),
   };
+}
+
+/** Returns `notKept` if the page is the one that reaches back to the missing jobs. */
+function notKeptOfPage(notKept: NotKept | undefined, query: ListJobsQuery, { jobs, nextPageToken }: JobsPage) {
+  const { sorting, filter, beforeJobId } = query;
+  if (sorting) return ofPage(notKept, [], sorting.descending ? nextPageToken === '' : !sorting.cursor.after);
+  if (filter.oldestFirst) return ofPage(notKept, jobs.toReversed(), beforeJobId === undefined);
+  return ofPage(notKept, jobs, nextPageToken === '');
 }
 
 async function pageOf(
@@ -329,16 +350,17 @@ async function pageOf(
 ): Promise<JobsPage> {
   const { parent: jobId } = query.filter;
   if (jobId === undefined) {
-    const aliased = await findByAlias(modules.view, modules.findJob, query.filter);
-    if (aliased !== undefined) return { jobs: [aliased], nextPageToken: '' };
     // Searching millions of jobs takes longer than a client waits, so a page gets half of the time to the deadline.
     const reservedMs = call.remainingMs / 2;
-    return listJobs(modules, query, {
+    const options: ListJobsOptions = {
       isVisible: ({ spec }) => maySeeSpec(call, spec),
       annotate: (job) => withNotCounted(modules.view, withOutdated(modules.view, call, job)),
       isOutOfTime: () => call.signal.aborted || call.remainingMs < reservedMs,
       countLoaded,
-    });
+    };
+    if (query.sorting) return listSorted(modules, query, query.sorting, options);
+    const aliased = await findByAlias(modules.view, modules.findJob, query.filter);
+    return aliased === undefined ? listJobs(modules, query, options) : { jobs: [aliased], nextPageToken: '' };
   }
   const parent = await findJobFor(call, modules.findJob)(jobId);
   if (parent === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });

@@ -1,6 +1,6 @@
 import type { Logger } from '@synod/base';
 import { decodeJobJson, RequestRefusedError } from '@synod/contracts';
-import { estimateBytes, FINAL_JOB_STATES, listOrder, matchesFilter } from '@synod/jobs';
+import { estimateBytes, listOrder, matchesFilter, selectsFinishedJobs } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { TaskStore } from '@synod/task-store';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
@@ -52,8 +52,7 @@ export class SharedHistory {
     countLoaded?: CountLoaded,
   ): Promise<HistoryPage> {
     // The store has only finished jobs, and no index that would show this quickly.
-    const isUnfinishedOnly = filter.states.length > 0 && !filter.states.some((state) => FINAL_JOB_STATES.has(state));
-    if (isUnfinishedOnly) return EMPTY_PAGE;
+    if (!selectsFinishedJobs(filter)) return EMPTY_PAGE;
     const [own, stored] = await Promise.all([
       this.modules.own.list(filter, beforeJobId, limit, countLoaded),
       this.listStored(filter, beforeJobId, limit, countLoaded).catch((error: unknown) => {

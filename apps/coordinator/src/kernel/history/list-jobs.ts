@@ -1,6 +1,6 @@
 import { estimateShownJob, leadingPage, PAGE_MAX_BYTES, pageTokenToWire, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
-import { estimateBytes, listOrder } from '@synod/jobs';
+import { estimateBytes, listOrder, selectsFinishedJobs } from '@synod/jobs';
 import type { FoundJobs, JobRecord, JobsView } from '@synod/jobs';
 import type { CountLoaded } from '../memory/read-memory.js';
 import { mapInSlices } from '../slices.js';
@@ -46,7 +46,9 @@ export async function listJobs(
   // Read the active jobs before the history. A job that moves to the history between the two reads then appears in both
   // results. In the opposite order, it would appear in neither.
   const active = await activeJobs(modules, query, isOutOfTime, countLoaded);
-  const { records, nextBeforeJobId } = await modules.history.list(filter, beforeJobId, limit, countLoaded);
+  const { records, nextBeforeJobId } = selectsFinishedJobs(filter)
+    ? await modules.history.list(filter, beforeJobId, limit, countLoaded)
+    : { records: [], nextBeforeJobId: undefined };
   const order = listOrder(filter);
   // Either search may have stopped early. The page may only have jobs from the range that both have covered.
   const seenThrough = [active.next, nextBeforeJobId]

@@ -1,7 +1,7 @@
 import type { IQueueBackend } from 'bullmq';
-import type { Job, JobState } from '../../index.js';
+import type { Job, JobFilter } from '../../index.js';
 import { waitingParents } from '../flows/parents.js';
-import { chunksOf, collect, mapInParallel, rangeOf } from '../lists.js';
+import { collect, mapInParallel, rangeOf, take } from '../lists.js';
 import { handlerOf } from '../names.js';
 import { readQueue, type Scope } from '../scope.js';
 import { readId } from './find.js';
@@ -10,75 +10,70 @@ import { findJson, readJson } from './read.js';
 import { negated } from './spec.js';
 
 const PAGE_SIZE = 1_000;
+/** The largest offset that a request can hold. No queue has that many jobs. */
+const MAX_OFFSET = 2 ** 32 - 1;
 
-const SYNOD_STATES: Readonly<Record<string, readonly JobState[]>> = {
-  waiting: ['ready'],
-  prioritized: ['ready'],
-  delayed: ['waiting'],
-  active: ['assigned', 'running'],
-  completed: ['succeeded'],
-  failed: ['failed'],
+/** How the cluster lists each of BullMQ's states that it can sort. The order is BullMQ's ascending one. */
+const SORTED_LISTS: Readonly<Record<string, JobFilter>> = {
+  waiting: { sort: 'priority', prioritized: false },
+  prioritized: { sort: 'priority', prioritized: true },
+  delayed: { sort: 'due' },
+  completed: { sort: 'finished', reverse: true, kept: true, states: ['succeeded'] },
+  // The cluster skips to a page quickly only if the list has all the jobs that it counts as failed.
+  failed: { sort: 'finished', reverse: true, kept: true, states: ['failed', 'expired'] },
 };
 
 export function stateOfType(type: string): string {
   return type === 'wait' ? 'waiting' : type;
 }
 
-/** Iterates over the jobs in one of BullMQ's states, in the order in which they were added or its reverse. */
-export async function* jobsIn(
-  scope: Scope,
-  type: string,
-  oldestFirst = true,
-  pageSize = PAGE_SIZE,
-): AsyncGenerator<Job> {
+function inDirection(list: JobFilter, ascending: boolean): JobFilter {
+  return ascending ? list : { ...list, reverse: !list.reverse };
+}
+
+/** Iterates over the jobs in one of BullMQ's states, in BullMQ's ascending order or its reverse. */
+export async function* jobsIn(scope: Scope, type: string, ascending = true, pageSize = PAGE_SIZE): AsyncGenerator<Job> {
   const { client, queue } = scope;
   const state = stateOfType(type);
-  if (state === 'waiting-children') yield* await waitingParents(scope, oldestFirst);
-  const states = SYNOD_STATES[state];
-  if (!states) return;
-  if (states.includes('ready')) {
-    // A list can't filter by priority. Most queues have only one kind of job, and asking for the other must not read them all.
-    const { ready = 0, readyWithPriority = 0 } = (await readQueue(scope)) ?? {};
-    if (readyWithPriority === (state === 'waiting' ? ready : 0)) return;
-  }
-  for await (const job of client.list({
-    queue,
-    handler: handlerOf(queue),
-    childJobs: true,
-    states,
-    oldestFirst,
-    pageSize,
-  })) {
+  if (state === 'waiting-children') yield* await waitingParents(scope, ascending);
+  const sorted = SORTED_LISTS[state];
+  if (!sorted && state !== 'active') return;
+  const list: JobFilter = sorted
+    ? inDirection(sorted, ascending)
+    : { states: ['assigned', 'running'], childJobs: true, oldestFirst: ascending };
+  for await (const job of client.list({ ...list, queue, handler: handlerOf(queue), pageSize })) {
     if (stateOf(job) === state) yield job;
   }
 }
 
-async function firstJobs(scope: Scope, type: string, ascending: boolean, count: number): Promise<Job[]> {
-  const jobs: Job[] = [];
-  for await (const job of jobsIn(scope, type, ascending, Math.min(count, PAGE_SIZE))) {
-    if (jobs.push(job) >= count) break;
+/** Returns `count` jobs of a state from the position `offset` on. */
+async function sliceOf(scope: Scope, state: string, ascending: boolean, offset: number, count: number): Promise<Job[]> {
+  const { client, queue } = scope;
+  if (count <= 0 || offset > MAX_OFFSET) return [];
+  if (state === 'waiting-children') return waitingParents(scope, ascending, offset, count);
+  const sorted = SORTED_LISTS[state];
+  if (!sorted) {
+    const jobs = await take(jobsIn(scope, state, ascending, Math.min(offset + count, PAGE_SIZE)), offset + count);
+    return jobs.slice(offset);
   }
-  return jobs;
+  // Jobs that weren't added through BullMQ have positions too, just as the counts include them.
+  const listed = client.list({
+    ...inDirection(sorted, ascending),
+    queue,
+    offset,
+    pageSize: Math.min(count, PAGE_SIZE),
+  });
+  const jobs = await take(listed, count);
+  return jobs.filter((job) => job.spec.handler?.handler === handlerOf(queue) && stateOf(job) === state);
 }
 
-/** Returns at least the first `count` jobs of a state, in BullMQ's order. */
-async function sortedJobs(scope: Scope, type: string, ascending: boolean, count: number): Promise<Job[]> {
-  const sorted = (jobs: Job[], rank: (job: Job) => number) =>
-    jobs.sort((left, right) => (rank(left) - rank(right)) * (ascending ? 1 : -1));
-  switch (type) {
-    case 'delayed':
-      return sorted(await collect(jobsIn(scope, type, ascending)), (job) => job.waitsUntilMs ?? 0);
-    case 'prioritized':
-      return sorted(await collect(jobsIn(scope, type, ascending)), (job) => negated(job.spec.priority));
-    case 'completed':
-    case 'failed': {
-      // The history is too long to read for each request. Sorting whole pages keeps consecutive ranges consistent.
-      const jobs = await firstJobs(scope, type, ascending, Math.ceil(count / PAGE_SIZE) * PAGE_SIZE);
-      return [...chunksOf(jobs, PAGE_SIZE)].flatMap((page) => sorted(page, (job) => job.finishedAtMs ?? 0));
-    }
-    default:
-      return firstJobs(scope, type, ascending, count);
-  }
+/** Returns a range of a state's jobs. `end` is inclusive, and negative positions count from the end. */
+async function jobsInRange(scope: Scope, state: string, ascending: boolean, start: number, end: number) {
+  const count = end - start + 1;
+  if (start >= 0 && end >= 0) return sliceOf(scope, state, ascending, start, count);
+  if (start < 0 && end < 0) return (await sliceOf(scope, state, !ascending, -end - 1, count)).reverse();
+  if (start >= 0) return rangeOf(await sliceOf(scope, state, ascending, start, Infinity), 0, end);
+  return rangeOf(await sliceOf(scope, state, ascending, 0, Infinity), start, end);
 }
 
 export function listMethods(scope: Scope) {
@@ -86,11 +81,7 @@ export function listMethods(scope: Scope) {
   const justListed = new Map<string, Job>();
 
   async function readRange(type: string, start: number, end: number, ascending: boolean) {
-    const count = start < 0 || end < 0 ? Infinity : end + 1;
-    const jobs =
-      type === 'waiting-children' && count < Infinity
-        ? await waitingParents(scope, ascending, start, count - start)
-        : rangeOf(await sortedJobs(scope, type, ascending, count), start, end);
+    const jobs = await jobsInRange(scope, stateOfType(type), ascending, start, end);
     // BullMQ reverses the ascending ranges of the states that are lists in Redis.
     if (ascending && ['waiting', 'active'].includes(stateOfType(type))) jobs.reverse();
     return mapInParallel(jobs, async (job) => ({ id: await readId(scope, job), job }));

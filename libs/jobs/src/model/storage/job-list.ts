@@ -44,7 +44,7 @@ export class JobList {
   private spare: HandleChunk | undefined = undefined;
 
   constructor(
-    private readonly handles: JobHandles,
+    private readonly handles: Pick<JobHandles, 'slots' | 'indexes'>,
     private readonly ranks?: Column,
   ) {}
 
@@ -120,6 +120,18 @@ export class JobList {
     let count = this.offset;
     for (let at = 0; at < this.chunkAt; at += 1) count += this.chunk(at).size;
     return count;
+  }
+
+  /** Returns the keys of up to `count` jobs, from the position `start` on. Takes time linear in the number of chunks. */
+  keysAt(start: number, count: number): SortKey[] {
+    const keys: SortKey[] = [];
+    let offset = start;
+    for (const chunk of this.chunks) {
+      for (; offset < chunk.size && keys.length < count; offset += 1) keys.push(this.keyOf(chunk.at(offset)));
+      if (keys.length === count) break;
+      offset -= chunk.size;
+    }
+    return keys;
   }
 
   /** Yields the jobs in order, from the first that doesn't sort before `from`. */

@@ -39,7 +39,8 @@ def check_filter(options: ListOptions) -> None:
         raise invalid("handler", "is empty: give a name, or leave it out")
     if options.get("awaiting_signal") and set(options.get("states") or ()) - {"waiting"}:
         raise invalid("states", "can only be waiting for jobs that await a signal: leave it out")
-    if unsupported := {name for name, value in options.items() if value} - _SUPPORTED:
+    given = {name for name, value in options.items() if value or (name == "prioritized" and value is not None)}
+    if unsupported := given - _SUPPORTED:
         raise needs_cluster(f"listing by {min(unsupported)}")
 
 

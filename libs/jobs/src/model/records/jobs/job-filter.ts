@@ -1,4 +1,5 @@
 import { compareText } from '../../../collections/compare.js';
+import { FINAL_JOB_STATES } from './job.js';
 import type { JobId, JobRecord, JobState } from './job.js';
 import { needsAttention, type AttentionFields } from './needs-attention.js';
 import { containsText } from './text-search.js';
@@ -22,6 +23,10 @@ export interface JobFilter {
   readonly handler?: string;
   /** Matches the outermost workflows that have a step in this queue which needs other steps. */
   readonly dependentStepQueue?: string;
+  /** Matches the jobs whose priority is not 0 if true, and those whose priority is 0 if false. */
+  readonly prioritized?: boolean;
+  /** Matches the jobs that have finished under a keep policy, or under their queue's limit on jobs. */
+  readonly kept?: boolean;
   /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
   readonly text?: string;
   /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
@@ -65,12 +70,18 @@ export function listOrder({ oldestFirst }: Pick<JobFilter, 'oldestFirst'>): (lef
   return oldestFirst ? compareText : (left, right) => compareText(right, left);
 }
 
+/** Whether a finished job may match the filter. */
+export function selectsFinishedJobs({ states }: Pick<JobFilter, 'states'>): boolean {
+  return states.length === 0 || states.some((state) => FINAL_JOB_STATES.has(state));
+}
+
 /** The fields of a job that filters read. */
 export interface FilteredJob extends AttentionFields, Pick<JobRecord, 'submittedAtMs'> {
   readonly spec: Pick<
     JobRecord['spec'],
-    'queue' | 'labels' | 'task' | 'array' | 'inputs' | 'limitKey' | 'uniqueKey' | 'uniqueForMs'
+    'queue' | 'labels' | 'task' | 'array' | 'inputs' | 'limitKey' | 'uniqueKey' | 'uniqueForMs' | 'priority'
   >;
+  readonly keptForMs?: number | undefined;
   readonly firing?: { readonly scheduleId: string; readonly date?: string | undefined } | undefined;
   readonly part?: JobRecord['part'] | undefined;
   readonly parts?: object | undefined;
@@ -93,6 +104,8 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   if (filter.uniqueKeys !== undefined && !filter.uniqueKeys.has(job.spec.uniqueKey ?? '')) return false;
   if (filter.limitKey !== undefined && filter.limitKey !== job.spec.limitKey) return false;
   if (filter.handler !== undefined && filter.handler !== handlerOf(job)) return false;
+  if (filter.prioritized !== undefined && filter.prioritized !== Boolean(job.spec.priority)) return false;
+  if (filter.kept && job.keptForMs === undefined) return false;
   for (const label in labels) {
     const own = job.spec.labels;
     if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;

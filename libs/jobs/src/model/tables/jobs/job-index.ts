@@ -173,7 +173,7 @@ export class JobIndex {
     const found: JobRecord[] = [];
     if (limit <= 0 || (beforeJobId !== undefined && before === undefined)) return { jobs: found, next: undefined };
     let scanned = 0;
-    let lastPack: JobPack | undefined;
+    const unpackCost = this.unpackCosts();
     const candidates = filter.oldestFirst
       ? this.oldestCandidates(filter, before, timeResetSlot)
       : this.candidates(filter, this.endOf(filter, before, timeResetSlot));
@@ -182,14 +182,37 @@ export class JobIndex {
       if (!filter.oldestFirst && job.submittedAtMs < (filter.sinceMs ?? 0)) break;
       if (matchesFilter(job, filter)) found.push(this.store.peek(handle).toRecord());
       scanned += filter.text === undefined ? 1 : textSearchCost(job.spec.task);
-      const { pack } = this.store.pageOf(handle);
-      if (pack !== undefined && pack !== lastPack) {
-        scanned += UNPACK_SCAN_COST + Math.floor(pack.length / BYTES_PER_SCAN);
-        lastPack = pack;
-      }
+      scanned += unpackCost(handle);
       if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: this.store.idOf(handle) };
     }
     return { jobs: found, next: undefined };
+  }
+
+  /**
+   * Returns the next slice of a queue's jobs after the job `after`, oldest first. Some jobs of other queues may be among
+   * them. `last` is undefined if the slice reaches the end.
+   */
+  scanQueue(queue: string, after: JobOrder | undefined, maxScanned: number): { handles: JobHandle[]; last?: JobOrder } {
+    const handles: JobHandle[] = [];
+    const unpackCost = this.unpackCosts();
+    let scanned = 0;
+    for (const handle of this.oldestCandidates({ queue, states: [], childJobs: true, oldestFirst: true }, after, 0)) {
+      handles.push(handle);
+      scanned += 1 + unpackCost(handle);
+      if (scanned >= maxScanned) return { handles, last: this.store.handles.orderOf(handle) };
+    }
+    return { handles };
+  }
+
+  /** Returns a function that says what it costs to decode the pack of each next job of a scan. */
+  private unpackCosts(): (handle: JobHandle) => number {
+    let lastPack: JobPack | undefined;
+    return (handle) => {
+      const { pack } = this.store.pageOf(handle);
+      if (pack === undefined || pack === lastPack) return 0;
+      lastPack = pack;
+      return UNPACK_SCAN_COST + Math.floor(pack.length / BYTES_PER_SCAN);
+    };
   }
 
   /** Returns the jobs to scan for this filter that are older than `end`, newest first. */

@@ -29,6 +29,7 @@ import type { JobRows } from '../../storage/job-rows.js';
 import type { JobStore } from '../../storage/job-store.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
 import type { BundleTable } from '../bundle-table.js';
+import { OrderRanks } from '../queues/queue-orders.js';
 import type { QueueTable } from '../queues/queue-table.js';
 import type { ReadyIndex } from '../queues/ready-index.js';
 import type { ScheduleTable } from '../schedules/schedule-table.js';
@@ -86,6 +87,7 @@ export class JobTable {
   /** Whether `left` counts child jobs too, as it does below feature level 10. */
   leftHasChildren = true;
   readonly origins = new JobOrigins();
+  readonly orderRanks = new OrderRanks();
   readonly index: JobIndex;
   readonly unique: UniqueKeys;
   readonly timers: JobTimers;

@@ -13,6 +13,7 @@ import type { Block } from '../../rows/blocks.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
 import { JobIdColumn } from '../../storage/job-id-column.js';
+import { JobList } from '../../storage/job-list.js';
 
 const keptJobsRow = record({ order: count, jobs: list(keptJob) });
 type KeptJobsRow = ValueOf<typeof keptJobsRow>;
@@ -31,6 +32,8 @@ interface Group extends HandleList {
   readonly name: string;
   readonly queue: string;
   readonly outcome: KeptOutcome;
+  /** The same jobs by their time of finishing and then by id. Only sorted lists read this order. */
+  readonly byFinish: JobList;
   size: number;
 }
 
@@ -82,6 +85,10 @@ export class KeptJobs {
     return this.groupsByName.get(nameOf(queue, outcome))?.size ?? 0;
   }
 
+  byFinish(queue: string, outcome: KeptOutcome): JobList | undefined {
+    return this.groupsByName.get(nameOf(queue, outcome))?.byFinish;
+  }
+
   oldest(queue: string, outcome: KeptOutcome): KeptJob | undefined {
     const group = this.groupsByName.get(nameOf(queue, outcome));
     return group && this.read(group.first);
@@ -98,7 +105,7 @@ export class KeptJobs {
 
   add(job: KeptJob): void {
     const handle = this.store(job);
-    this.lists.append(this.groupOf(handle), handle);
+    this.append(handle);
     this.blocks.add(handle);
   }
 
@@ -108,6 +115,7 @@ export class KeptJobs {
     const group = this.groupOf(handle);
     this.blocks.remove(handle);
     this.lists.remove(group, handle);
+    group.byFinish.remove(handle);
     this.resize(group, -1);
     this.expiry.remove(handle);
     this.ids.clear(handle);
@@ -130,9 +138,15 @@ export class KeptJobs {
   /** Puts the restored jobs in order, pausing after each block. */
   *finishRestore(): Generator<void> {
     for (const handles of this.blocks.finishRestore()) {
-      for (const handle of handles) this.lists.append(this.groupOf(handle), handle);
+      for (const handle of handles) this.append(handle);
       yield;
     }
+  }
+
+  private append(handle: number): void {
+    const group = this.groupOf(handle);
+    this.lists.append(group, handle);
+    group.byFinish.insert(handle);
   }
 
   private store(job: KeptJob): number {
@@ -176,6 +190,7 @@ export class KeptJobs {
       name,
       queue,
       outcome,
+      byFinish: new JobList(this.ids, this.finishedAtMs),
       size: 0,
       first: NO_HANDLE,
       last: NO_HANDLE,

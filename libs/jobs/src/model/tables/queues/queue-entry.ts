@@ -15,6 +15,7 @@ import type { LimitEntry } from './limit-entry.js';
 import { freePlaces, freeTokens } from './limiter.js';
 import type { Limiter } from './limiter.js';
 import { PriorityCounts } from './priority-counts.js';
+import type { QueueOrders } from './queue-orders.js';
 import type { QueueSetup } from './queue-setup.js';
 import type { ReadyIndex } from './ready-index.js';
 import type { OfferedJob } from './ready-list.js';
@@ -48,6 +49,8 @@ export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
   rates: KeyRates | undefined = undefined;
   /** Set only while the queue is fair. */
   turns: KeyTurns | undefined = undefined;
+  /** Set once this replica has listed the queue's jobs by due time or by priority. */
+  orders: QueueOrders | undefined = undefined;
   /** The jobs that are ready or have an active attempt, by id. The queue's other indexes are built from this list. */
   readonly readyOrActive: JobList;
   /** While the queue is re-indexed: the jobs that are not yet in `keys`, in `turns` or in the index of ready jobs. */
@@ -138,6 +141,7 @@ export class QueueEntry implements QueueUsage, Limiter, GroupedQueue {
     const to = after && stateInQueue(job, after);
     if (from !== undefined) this.counts[from] -= 1;
     if (to !== undefined) this.counts[to] += 1;
+    this.orders?.moved(job, before, after);
     if (job.parts !== undefined) this.runningParents += Number(after === 'running') - Number(before === 'running');
     const { resources, priority, limitKey } = job.terms;
     if (priority && (from === 'ready') !== (to === 'ready')) {

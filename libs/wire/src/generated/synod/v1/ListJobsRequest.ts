@@ -2,6 +2,7 @@
 
 import type { JobState as _synod_v1_JobState, JobState__Output as _synod_v1_JobState__Output } from '../../synod/v1/JobState.js';
 import type { JobView as _synod_v1_JobView, JobView__Output as _synod_v1_JobView__Output } from '../../synod/v1/JobView.js';
+import type { JobSort as _synod_v1_JobSort, JobSort__Output as _synod_v1_JobSort__Output } from '../../synod/v1/JobSort.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ListJobsRequest {
@@ -26,12 +27,18 @@ export interface ListJobsRequest {
   'needsAttention'?: (boolean) | undefined;
   'oldestFirst'?: (boolean) | undefined;
   'limitKey'?: (string) | undefined;
+  'sort'?: (_synod_v1_JobSort) | undefined;
+  'reverse'?: (boolean) | undefined;
+  'offset'?: (number) | undefined;
+  'prioritized'?: (boolean) | undefined;
+  'kept'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
   '_uniqueKey'?: "uniqueKey" | undefined;
   '_handler'?: "handler" | undefined;
   '_limitKey'?: "limitKey" | undefined;
+  '_prioritized'?: "prioritized" | undefined;
 }
 
 export interface ListJobsRequest__Output {
@@ -56,10 +63,16 @@ export interface ListJobsRequest__Output {
   'needsAttention': (boolean);
   'oldestFirst': (boolean);
   'limitKey'?: (string);
+  'sort': (_synod_v1_JobSort__Output);
+  'reverse': (boolean);
+  'offset': (number);
+  'prioritized'?: (boolean);
+  'kept': (boolean);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";
   '_uniqueKey'?: "uniqueKey";
   '_handler'?: "handler";
   '_limitKey'?: "limitKey";
+  '_prioritized'?: "prioritized";
 }
