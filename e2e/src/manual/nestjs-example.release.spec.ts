@@ -121,6 +121,20 @@ describeWithChromium('examples/nestjs, with the client from its package', () => 
     await untilInvoice(9, { state: 'completed' });
   });
 
+  it("bull-board's pages have the delayed jobs in the order of Redis, with the latest first", async () => {
+    const hoursOfOrders = { 21: 2, 22: 5, 23: 1, 24: 4, 25: 3 };
+    for (const [orderId, hours] of Object.entries(hoursOfOrders))
+      await requestInvoice(Number(orderId), `?delayMs=${hours * 3_600_000}`);
+    const pages: string[][] = [];
+    for (const page of [1, 2, 3]) {
+      const query = `activeQueue=invoices&status=delayed&jobsPerPage=2&page=${page}`;
+      const response = await fetch(`${origin}/queues/api/queues?${query}`);
+      const { queues } = (await response.json()) as { queues: { jobs: { id: string }[] }[] };
+      pages.push(queues.flatMap(({ jobs }) => jobs.map(({ id }) => id)));
+    }
+    expect(pages).toEqual([['order-22', 'order-24'], ['order-25', 'order-21'], ['order-23']]);
+  });
+
   it('the application finishes its active job after SIGTERM', async () => {
     let answer: (status: number) => void = () => undefined;
     mailStatus = new Promise((resolve) => (answer = resolve));
