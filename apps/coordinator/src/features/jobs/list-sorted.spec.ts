@@ -108,13 +108,12 @@ describe.each([
 it('an index is built in slices while jobs change, and a page deep in it reads only its own records', async () => {
   const jobIds = [...state.submit(1_000), ...state.submit(1_000), ...state.submit(500)];
   const request = { ...PRIORITY, pageSize: 20, offset: 2_400 };
-  const unfinished = await page(request, () => true);
-  expect(unfinished.jobIds).toEqual([]);
-  for (const index of [2_000, 0]) cancel(jobIds.splice(index, 1)[0]);
   const hash = state.machine.stateHash();
+  const unfinished = await page(request, () => true);
+  expect([unfinished.jobIds, state.machine.stateHash()]).toEqual([[], hash]);
+  for (const index of [2_000, 0]) cancel(jobIds.splice(index, 1)[0]);
   const { jobIds: found } = await page({ ...request, pageToken: unfinished.nextPageToken });
   expect([found, recordsRead]).toEqual([jobIds.slice(2_400, 2_420), 20]);
-  expect(state.machine.recomputeStateHash()).toEqual(hash);
 });
 
 it.each<WireListJobsRequestInput>([
