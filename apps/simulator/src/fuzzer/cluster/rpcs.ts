@@ -63,6 +63,7 @@ export function createRpcs({ view, history, propose, wallMs }: RpcHost): Rpcs {
     pacing: { begin: () => ({ rest: () => Promise.resolve() }) },
     timeSlices: { run: (step: () => unknown) => Promise.resolve().then(step) },
     memoryCheck: { check: () => Promise.resolve(undefined) },
+    workingMemory: { beginRead: () => ({ count: () => Promise.resolve() }) },
     // A caller doesn't wait for work that is done in slices, so that later steps meet that work half done.
     jobChanges: { next: giveUp, ended: giveUp },
     lastLossMs: () => undefined,
