@@ -79,6 +79,14 @@ export const PREFETCH_MUTANTS = [
     'featureLevel < STEP_PREFETCH_LEVEL - 1',
   ),
   mutant({
+    id: 'p27-inherited-journal',
+    title: 'a retried task that is given back loses its finished steps',
+    quietBecause: 'no large array is retried',
+    edits: [edit(CHILDREN, 'if (hasEntries(job.journal)) return false;', '')],
+    dies: [tests('libs/jobs', 'prefetch-journals.spec')],
+    quiet: [testsNamed('libs/jobs', 'prefetches from a plain parent', 'prefetch-children.spec')],
+  }),
+  mutant({
     id: 'p27-older-worker-prefetches',
     title: 'a worker that has not announced the feature gets attempts beyond its capacity',
     quietBecause: 'all workers are of the same release',

@@ -3,6 +3,7 @@
 // a recall would reach too late. They decide what a log command does, so changing one needs a new feature level.
 import type { JobsState } from '../../model/jobs-state.js';
 import { STEP_PREFETCH_LEVEL } from '../../model/records/feature-levels.js';
+import { hasEntries } from '../../model/records/journals/journal.js';
 import { hasEnded } from '../../model/records/workflows/child-states.js';
 import { earlierSteps, graphOf } from '../../model/records/workflows/step-graph.js';
 import type { ChildPlace } from '../../model/records/workflows/workflow.js';
@@ -28,6 +29,8 @@ export function childSuitsPrefetching(
   if (place.step !== undefined && !withRecalls) return false;
   // The backend reads a flow's progress from its workflow, and removes a flow without a recall.
   if (job.spec.labels[BULLMQ_FLOW_LABEL] !== undefined) return false;
+  // Giving a job back empties its journal. A retried task of a large array can inherit entries, but no attempt number.
+  if (hasEntries(job.journal)) return false;
   return hasPlainParents(parents, place);
 }
 
@@ -36,7 +39,7 @@ function hasPlainParents(parents: Parents, place: ChildPlace): boolean {
   if (spec.broadcast || spec.array?.maxRunning) return false;
   // A timeout or a sibling's failure would stop the job, and its worker could start it before it learns of that.
   if (parts.deadlineMs > 0 || spec.array?.maxFailed) return false;
-  // A new priority or queue passes over the jobs that are assigned.
+  // A parent's new priority or queue skips its assigned jobs, so a job that is given back would miss it.
   if (parts.pendingChange !== undefined) return false;
   if (place.step !== undefined && !hasFinalInputs(parts, place.index)) return false;
   return part === undefined || hasPlainParents(parents, part);
