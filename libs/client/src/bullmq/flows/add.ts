@@ -6,7 +6,7 @@ import { envelopeOf, type Child } from '../jobs/envelope.js';
 import { findJob } from '../jobs/find.js';
 import { setLimitKey } from '../jobs/limit-key.js';
 import { MAX_DURATION_MS, keepOf, specOf } from '../jobs/spec.js';
-import { answerOf } from '../jobs/submit.js';
+import { afterEarlierAdds, answerOf } from '../jobs/submit.js';
 import { mapInParallel } from '../lists.js';
 import { keyOf, labelOf, queueNameOf } from '../names.js';
 import { FIXED_FLOWS, checkNotRepeated } from '../refusals.js';
@@ -164,7 +164,8 @@ export async function addFlows(scope: Scope, entries: readonly Entry[]): Promise
     if (hasCode(error, 'failedPrecondition') && error.facts.reason === 'UNIQUE_KEY_TAKEN') refuseTakenId();
     throw error;
   });
-  for (const { root, single } of planned) if (single?.submit) ids.set(root, await single.submit());
+  for (const { root, single } of planned)
+    if (single?.submit) ids.set(root, await afterEarlierAdds([single], single.submit));
   await mapInParallel([...batch.entries()], async ([index, { root, rootScope, single }]) => {
     const result = results[index] as SubmitResult;
     if (single) ids.set(root, await answerOf(rootScope, single, result));

@@ -9,7 +9,7 @@ import { readId } from './find.js';
 import { setLimitKey } from './limit-key.js';
 import { withoutReadsForNewIds } from './new-ids.js';
 import { singleSpecOf } from './spec.js';
-import { answerOf, type Addition } from './submit.js';
+import { afterEarlierAdds, answerOf, type Addition } from './submit.js';
 
 /** These keep a batch within the cluster's limits on one submission that has unique keys. */
 const MAX_BATCH_JOBS = 1_000;
@@ -69,13 +69,16 @@ export function addMethods(scope: Scope, queueName: string) {
   return {
     async addJob(job) {
       const addition = translate(job);
+      if (addition.submit) return afterEarlierAdds([addition], addition.submit);
       const originalId = addition.findOriginal && (await addition.findOriginal());
-      return originalId ?? addition.submit?.() ?? answerOf(scope, addition, await scope.client.submit(addition.spec));
+      return originalId ?? answerOf(scope, addition, await scope.client.submit(addition.spec));
     },
 
     async addJobs(entries, onJobAdded) {
       const additions = entries.map(({ job }) => translate(job));
-      const ids = await submitNew(scope, await withoutReadsForNewIds(scope, additions));
+      const ids = await afterEarlierAdds(additions, async () =>
+        submitNew(scope, await withoutReadsForNewIds(scope, additions)),
+      );
       for (const [index, id] of ids.entries()) onJobAdded?.(index, id);
       return ids;
     },

@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto';
 import type { DeduplicationOptions } from 'bullmq';
 import { isFinal, type HandlerJob, type Job } from '../../index.js';
 import { hasCode, ignoring, refuse, retryOnConflict, warn } from '../errors.js';
-import { inTurn } from '../in-turn.js';
 import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
@@ -37,7 +36,7 @@ export function deduplicationOf(scope: Scope, job: Addition, options: Deduplicat
   if (!replace && !reschedule && !keepLastIfActive)
     return { ...addition, deduplication, findOriginal: () => findThrottlingId(scope, id) };
   const turnKey = `deduplicate ${scope.queue} ${id}`;
-  return { ...addition, deduplication, submit: () => inTurn(turnKey, () => submitOrUpdate(scope, addition, options)) };
+  return { ...addition, deduplication, turnKey, submit: () => submitOrUpdate(scope, addition, options) };
 }
 
 async function findThrottlingId(scope: Scope, id: string): Promise<string | undefined> {

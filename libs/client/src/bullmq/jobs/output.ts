@@ -72,7 +72,7 @@ export function outputMethods(scope: Scope) {
 
   /** Keeps the changes of a log from outside its processor in the order of their calls. */
   function changeElsewhere<Result>(id: string, change: () => Promise<Result>): Promise<Result> {
-    return inTurn(`log ${queue} ${id}`, () => retryOnConflict(change));
+    return inTurn([`log ${queue} ${id}`], () => retryOnConflict(change));
   }
 
   return {
