@@ -134,6 +134,42 @@ export function testBulkCalls(suite: Suite): void {
       expect(await queue.count()).toBe(JOBS);
     });
 
+    test('the last call wins among overlapping adds and bulks that replace the same jobs', async () => {
+      const jobOf = (id: string, data: string) => ({
+        name: id,
+        data,
+        opts: { delay: HOUR_MS, deduplication: { id, replace: true } },
+      });
+      const bulkOf = (data: string) => ['a', 'b', 'c'].map((id) => jobOf(id, data));
+      const last = jobOf('c', 'third');
+      await Promise.all([
+        queue.addBulk(bulkOf('first')),
+        queue.addBulk(bulkOf('second')),
+        queue.add(last.name, last.data, last.opts),
+      ]);
+      const dataByName = Object.fromEntries((await queue.getDelayed()).map(({ name, data }) => [name, data]));
+      expect(dataByName).toEqual({ a: 'second', b: 'second', c: 'third' });
+    });
+
+    test('clean returns ids of each kind, and reads a payload only for an id that is too long for a key', async () => {
+      const kinds: JobsOptions[] = [
+        { jobId: 'own' },
+        { deduplication: { id: 'alone' } },
+        { jobId: 'both', deduplication: { id: 'both' } },
+        { jobId: 'long'.repeat(50) },
+      ];
+      const ids = await fill((index) => kinds[index] ?? {}, kinds.length);
+      const get = jest.spyOn(SynodClient.prototype, 'get');
+      const list = jest.spyOn(SynodClient.prototype, 'list');
+      try {
+        expect(await queue.clean(0, 0, 'wait')).toEqual(ids);
+        expect(list.mock.calls.map(([filter]) => filter?.view)).toEqual(['summary']);
+        expect(get).toHaveBeenCalledTimes(1);
+      } finally {
+        for (const spy of [get, list]) spy.mockRestore();
+      }
+    });
+
     test('a bulk action of the cluster skips the jobs whose revisions have changed', async () => {
       const client = suite.client();
       const jobIds = await fill(() => ({ delay: HOUR_MS }), 2);

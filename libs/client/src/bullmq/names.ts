@@ -55,6 +55,11 @@ export function idOfKey(key = ''): string | undefined {
   return /^id:(.*)$/s.exec(key)?.[1];
 }
 
+/** Whether a unique key stands for a `jobId`, but has only its hash. */
+export function isHashOfId(key = ''): boolean {
+  return key.startsWith('id#');
+}
+
 /** Returns the start of a text, as a label can hold it. */
 export function labelOf(text: string): string {
   return String(text)

@@ -11,7 +11,7 @@ import { actOnUnchanged } from './bulk.js';
 import { encode, type Envelope } from './envelope.js';
 import { readEnvelope, requireJob } from './find.js';
 import { stateOf } from './json.js';
-import { jobsIn } from './list.js';
+import { summariesIn } from './list.js';
 import { negated } from './spec.js';
 
 const ASSIGNMENT_CHECK_MS = 50;
@@ -87,7 +87,7 @@ export function changeMethods(scope: Scope) {
     async promoteJobs() {
       if ((await schedulesOf(scope)).some(({ nextNominalMs }) => nextNominalMs !== undefined))
         warn("On Synod, promoteJobs doesn't start a scheduler's next run early. Add a job to run it now.");
-      const jobs = await collect(jobsIn(scope, 'delayed'));
+      const jobs = await collect(summariesIn(scope, 'delayed'));
       await actOnUnchanged(jobs, (selection) => client.bulk.change({ ...selection, delayMs: 0 }));
       return 0;
     },
@@ -139,7 +139,9 @@ export function changeMethods(scope: Scope) {
     },
 
     async retryFinishedJobs(state = 'failed', _batchSize, finishedByMs = Infinity) {
-      const jobs = (await collect(jobsIn(scope, state))).filter(({ finishedAtMs = 0 }) => finishedAtMs <= finishedByMs);
+      const jobs = (await collect(summariesIn(scope, state))).filter(
+        ({ finishedAtMs = 0 }) => finishedAtMs <= finishedByMs,
+      );
       const steps = jobs.filter(({ parent }) => parent);
       await mapInParallel(steps, (step) => checkRetryInFlow(scope, step));
       await retryAll(

@@ -3,7 +3,7 @@ import { isFinal, type Job, type JobFilter } from '../../index.js';
 import { ifExpired, ignoring, missingJob, refuse, wrongState } from '../errors.js';
 import { findFlowOfChild } from '../flows/find-flow.js';
 import { ROOT_STEP, parseChildId } from '../flows/ids.js';
-import { handlerOf, idOfKey, keyOf } from '../names.js';
+import { handlerOf, idOfKey, isHashOfId, keyOf } from '../names.js';
 import { isNextRun } from '../schedulers/ids.js';
 import type { Scope } from '../scope.js';
 import { loadEnvelope, type Envelope } from './envelope.js';
@@ -103,6 +103,13 @@ export function readShownEnvelope(scope: Scope, job: Job): Promise<Envelope> {
   );
 }
 
+/** Whether only the payload has the job's BullMQ id. That holds for the jobs of flows, and for ids that no key can hold. */
+export function isIdOnlyInPayload({ parent, spec }: Job): boolean {
+  return Boolean(parent) || isHashOfId(spec.alias ?? spec.uniqueKey);
+}
+
+/** Returns the job's BullMQ id. */
 export async function readId(scope: Scope, job: Job): Promise<string> {
-  return job.spec.uniqueKey || job.parent ? idOf(await readShownEnvelope(scope, job), job.jobId) : job.jobId;
+  if (isIdOnlyInPayload(job)) return idOf(await readShownEnvelope(scope, job), job.jobId);
+  return idOfKey(job.spec.alias ?? job.spec.uniqueKey) ?? job.jobId;
 }

@@ -1,13 +1,12 @@
 import type { IQueueBackend } from 'bullmq';
 import type { Job, JobFilter } from '../../index.js';
 import { waitingParents } from '../flows/parents.js';
-import { collect, mapInParallel, rangeOf, take } from '../lists.js';
+import { mapInParallel, rangeOf, take } from '../lists.js';
 import { handlerOf } from '../names.js';
-import { readQueue, type Scope } from '../scope.js';
+import type { Scope } from '../scope.js';
 import { readId } from './find.js';
 import { stateOf } from './json.js';
 import { findJson, readJson } from './read.js';
-import { negated } from './spec.js';
 
 const PAGE_SIZE = 1_000;
 /** The largest offset that a request can hold. No queue has that many jobs. */
@@ -32,7 +31,13 @@ function inDirection(list: JobFilter, ascending: boolean): JobFilter {
 }
 
 /** Iterates over the jobs in one of BullMQ's states, in BullMQ's ascending order or its reverse. */
-export async function* jobsIn(scope: Scope, type: string, ascending = true, pageSize = PAGE_SIZE): AsyncGenerator<Job> {
+export async function* jobsIn(
+  scope: Scope,
+  type: string,
+  ascending = true,
+  pageSize = PAGE_SIZE,
+  view?: JobFilter['view'],
+): AsyncGenerator<Job> {
   const { client, queue } = scope;
   const state = stateOfType(type);
   if (state === 'waiting-children') yield* await waitingParents(scope, ascending);
@@ -41,9 +46,14 @@ export async function* jobsIn(scope: Scope, type: string, ascending = true, page
   const list: JobFilter = sorted
     ? inDirection(sorted, ascending)
     : { states: ['assigned', 'running'], childJobs: true, oldestFirst: ascending };
-  for await (const job of client.list({ ...list, queue, handler: handlerOf(queue), pageSize })) {
+  for await (const job of client.list({ ...list, queue, handler: handlerOf(queue), pageSize, ...(view && { view }) })) {
     if (stateOf(job) === state) yield job;
   }
+}
+
+/** Like {@link jobsIn}, but without payloads, results and earlier attempts, so that 1,000 jobs of any size fit a page. */
+export function summariesIn(scope: Scope, type: string): AsyncGenerator<Job> {
+  return jobsIn(scope, type, true, PAGE_SIZE, 'summary');
 }
 
 /** Returns `count` jobs of a state from the position `offset` on. */

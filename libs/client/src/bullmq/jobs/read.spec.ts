@@ -24,6 +24,15 @@ it('a job whose stored values have expired is shown without them, with a warning
   emitWarning.mockRestore();
 });
 
+it.each([
+  [{ uniqueKey: 'id:order-7' }, 'order-7'],
+  [{ uniqueKey: 'dedup:daily', alias: 'id:order-7' }, 'order-7'],
+  [{ uniqueKey: 'dedup:daily' }, 'j1'],
+])('the id of a job with %j is found without downloading its payload', async (keys, id) => {
+  const job = { jobId: 'j1', spec: { ...keys, handler: { payloadRef: {} } } } as unknown as Job;
+  expect(await readId({} as Scope, job)).toBe(id);
+});
+
 it('a job that completes while its progress is read is shown with its return value', async () => {
   const jobId = 'j0000000000000001';
   const payload = Buffer.from(JSON.stringify({ name: 'bill', data: {}, opts: {} }));

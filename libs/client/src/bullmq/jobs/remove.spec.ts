@@ -1,6 +1,6 @@
 import type { Job, JobSelection } from '../../index.js';
 import type { Scope } from '../scope.js';
-import { removeJobs } from './remove.js';
+import { removeJobs, removeMethods } from './remove.js';
 
 function aJob(jobId: string, fields: object = {}): Job {
   return { jobId, state: 'ready', revision: 1, attempts: [], spec: { labels: {} }, ...fields } as unknown as Job;
@@ -16,6 +16,7 @@ function scopeWith(jobs: readonly Job[]): Scope {
   }
   const client = {
     bulk: { cancel: cancelMany },
+    list: () => jobs,
     get: (jobId: string) => Promise.resolve(find(jobId)),
     cancel: () => Promise.resolve({ alreadyFinal: false }),
   };
@@ -33,4 +34,12 @@ it('a job with a new revision is removed only if it is still in its state', asyn
     aJob('prioritized', { revision: 2, spec: { priority: -1 } }),
   ]);
   expect(await removeJobs(scope, [aJob('back'), aJob('prioritized')])).toEqual([true, false]);
+});
+
+it.each([
+  ['delayed', { state: 'waiting' }],
+  ['prioritized', { spec: { priority: -1 } }],
+] as const)('clean finds an old %s job behind a younger one', async (type, fields) => {
+  const jobs = [aJob('young', { ...fields, submittedAtMs: 30 }), aJob('old', { ...fields, submittedAtMs: 10 })];
+  expect(await removeMethods(scopeWith(jobs)).cleanJobsByState(type, 20, 0)).toEqual(['old']);
 });

@@ -13,9 +13,9 @@ import { belongsToScheduler } from '../schedulers/pending-runs.js';
 import { readQueue, type Scope } from '../scope.js';
 import { actOnUnchanged, deleteFinished, JOBS_PER_REQUEST } from './bulk.js';
 import { hasKeptJob } from './deduplication.js';
-import { findJob, getRecord, readId } from './find.js';
+import { findJob, getRecord, isIdOnlyInPayload, readId } from './find.js';
 import { stateOf } from './json.js';
-import { jobsIn } from './list.js';
+import { summariesIn } from './list.js';
 import { endAllTtls, endTtls } from './throttle.js';
 
 const KEPT_JOB_STAYS =
@@ -64,6 +64,17 @@ async function removeChanged(scope: Scope, jobs: readonly Job[], states: readonl
   return unstarted.filter((_job, index) => removed[index]).map(({ jobId }) => jobId);
 }
 
+/** Reads what a job's summary lacks. Returns the summary if the job has gone. */
+async function wholeRecordOf(scope: Scope, summary: Job): Promise<Job> {
+  return (await getRecord(scope, summary.jobId)) ?? summary;
+}
+
+/** Returns the past time by which a job's list is sorted, or 0 for a list by due time or priority. */
+function listedTimeOf(job: Job): number {
+  const state = stateOf(job);
+  return state === 'delayed' || state === 'prioritized' ? 0 : (job.finishedAtMs ?? job.submittedAtMs);
+}
+
 /** Removes jobs that no flow or scheduler needs, and returns them. */
 async function removeBatch(scope: Scope, jobs: readonly Job[], states: readonly string[]): Promise<Job[]> {
   const finished = jobs.filter(({ state }) => isFinal(state));
@@ -91,7 +102,10 @@ export async function removeJobs(
   for (const flowId of await flowsEmptiedBy(scope, jobs.filter(isPendingStep))) {
     if (await removeFlow(scope, flowId)) removedFlows.add(flowId);
   }
-  const isNeeded = await mapInParallel(jobs, async (job) => isPendingStep(job) || belongsToScheduler(scope, job));
+  const isNeeded = await mapInParallel(jobs, async (job) => {
+    const mayBePendingRun = job.scheduleId && !isFinal(job.state);
+    return isPendingStep(job) || (mayBePendingRun && belongsToScheduler(scope, await wholeRecordOf(scope, job)));
+  });
   const removable = jobs.filter((_job, index) => !isNeeded[index]);
   if (await hasKeptJob(scope, removable)) warn(KEPT_JOB_STAYS);
   const removed = new Set<Job>();
@@ -130,7 +144,7 @@ export function removeMethods(scope: Scope) {
 
     async drain(delayed) {
       const types = ['waiting', 'prioritized', ...(delayed ? ['delayed'] : [])];
-      const jobs = await Promise.all(types.map((type) => collect(jobsIn(scope, type))));
+      const jobs = await Promise.all(types.map((type) => collect(summariesIn(scope, type))));
       await removeJobs(scope, jobs.flat(), types);
     },
 
@@ -138,8 +152,8 @@ export function removeMethods(scope: Scope) {
       // BullMQ cleans only those active jobs that no worker holds, and the cluster has none.
       if (type === 'active') return [];
       const jobs: Job[] = [];
-      for await (const job of jobsIn(scope, type)) {
-        if (job.submittedAtMs > untilMs) break;
+      for await (const job of summariesIn(scope, type)) {
+        if (listedTimeOf(job) > untilMs) break;
         const changedAtMs = job.finishedAtMs ?? job.startedAtMs ?? job.submittedAtMs;
         if (changedAtMs > untilMs) continue;
         if (isFinal(job.state) && (await isNeededInFlow(scope, job))) {
@@ -150,7 +164,9 @@ export function removeMethods(scope: Scope) {
           break;
         }
       }
-      const ids = await mapInParallel(jobs, (job) => readId(scope, job));
+      const ids = await mapInParallel(jobs, async (job) =>
+        readId(scope, isIdOnlyInPayload(job) ? await wholeRecordOf(scope, job) : job),
+      );
       const removed = await removeJobs(scope, jobs);
       return ids.filter((_id, index) => removed[index]);
     },
