@@ -109,7 +109,7 @@ export const STORAGE = [
         ' are remembered',
       ],
       ['Jobs that one call of a bulk action changes. It returns a cursor for the rest.', count(WIRE, 'BULK_MAX_JOBS')],
-      ['Unique keys in the filter of a count or a bulk action', count(WIRE, 'FILTER_MAX_UNIQUE_KEYS')],
+      ['Unique keys in a filter', count(WIRE, 'FILTER_MAX_UNIQUE_KEYS')],
     ],
   },
   {

@@ -66,7 +66,7 @@
     - { deleteMany: { limitKey: acme }, with: { jobIds: [$failed, $longer] }, expect: { jobIds: [$failed] } }
     - { list: {}, expect: [$keyless, $asking, $longer] }
 
-- name: several unique keys select the jobs of counts and bulk actions
+- name: several unique keys select the jobs of lists, counts and bulk actions
   actions:
     - submitMany:
         - { script: [], uniqueKey: a }
@@ -75,6 +75,10 @@
         - { script: [{ signal: go }] }
       as: [done, named, unnamed, keyless]
     - wait: $done
+    - { list: { uniqueKeys: [a, c, unused] }, expect: [$unnamed, $done] }
+    - { list: { uniqueKeys: [c, b, a], oldestFirst: true, pageSize: 1 }, expect: [$done, $named, $unnamed] }
+    - { list: { uniqueKeys: [] }, refused: { code: invalidArgument } }
+    - { count: { uniqueKeys: [] }, refused: { code: invalidArgument } }
     - { count: { uniqueKeys: [a, b, b, unused] }, expect: { total: 2 } }
     - { cancelMany: { uniqueKeys: [] }, refused: { code: invalidArgument } }
     - { cancelMany: { uniqueKeys: [a] }, with: { jobIds: [$unnamed, $keyless] }, expect: { jobIds: [] } }

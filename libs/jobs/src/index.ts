@@ -350,7 +350,13 @@ export type {
 } from './model/records/workers/worker.js';
 export { isSchedulable } from './model/records/workers/worker.js';
 export { isHeldByPatch, needsAttention } from './model/records/jobs/needs-attention.js';
-export { listOrder, selectsFinishedJobs, matchesFilter, scheduleIdOf } from './model/records/jobs/job-filter.js';
+export {
+  listOrder,
+  selectsFinishedJobs,
+  matchesFilter,
+  scheduleIdOf,
+  uniqueKeysOf,
+} from './model/records/jobs/job-filter.js';
 export type { ReviewIncidents } from './model/commands/notification-commands.js';
 export { incidentDueMs, isRecovering } from './services/notifications/incidents.js';
 export { ALERTS } from './model/records/cluster/notification.js';

@@ -273,7 +273,7 @@ export const PAGE_MAX_JOBS = 1_000;
 export const SORT_MAX_JOBS = 50_000;
 /** The maximum number of jobs that one bulk request, such as cancelling all jobs that match a filter, may change. */
 export const BULK_MAX_JOBS = 10_000;
-/** The most unique keys in the filter of a count or a bulk action. Each takes a search of its own. */
+/** The most unique keys in a filter. In a count or a bulk action, each key takes a search of its own. */
 export const FILTER_MAX_UNIQUE_KEYS = 1_000;
 /** The maximum number of output lines in one response. */
 export const LINES_MAX = 10_000;

@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 import synod
+from synod.models import JobFilter
 from synod.testing import TestClient
 
 EMPTY_CONDITIONS: list[tuple[str, Any]] = [
@@ -62,6 +63,8 @@ def test_several_unique_keys_select_only_their_jobs(any_client: synod.Client) ->
         for key in ("a", "b", "c")
     )
 
-    assert any_client.count(queue="keys", unique_keys=["a", "b", "unused"]).total == 2
+    conditions: JobFilter = {"queue": "keys", "unique_keys": ["a", "b", "unused"]}
+    assert any_client.count(**conditions).total == 2
+    assert [job.job_id for job in any_client.list(**conditions)] == [second, first]
     assert any_client.cancel_many(queue="keys", unique_keys=["a", "b"]).job_ids == [second, first]
     assert any_client.cancel_many(queue="keys").job_ids == [other]

@@ -50,7 +50,7 @@ const MESSAGES_WITH_OPTIONAL_ENTRIES: ReadonlySet<string> = new Set([
 ]);
 
 const FILTER_MESSAGES: ReadonlySet<string> = new Set(['JobFilter', 'ListJobsRequest']);
-const KEY_FILTERS = ['uniqueKey', 'limitKey'];
+const KEY_FILTERS = ['uniqueKey', 'uniqueKeys', 'limitKey'];
 
 /**
  * Refuses a filter that names a key without a value. The caller means the jobs of one key, and would get or cancel all.
@@ -59,7 +59,8 @@ const KEY_FILTERS = ['uniqueKey', 'limitKey'];
 export function checkKeyFilter(filter: object, path = ''): void {
   if (!isObject(filter)) return;
   for (const name of KEY_FILTERS) {
-    if (name in filter && (isUnset(filter[name]) || filter[name] === '')) {
+    const value = filter[name];
+    if (name in filter && (isUnset(value) || value === '' || (Array.isArray(value) && value.length === 0))) {
       throw invalid(`${path}${name}`, 'is empty or undefined: give a key, or leave it out');
     }
   }

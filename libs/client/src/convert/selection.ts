@@ -3,6 +3,7 @@ import { checked, fieldsOf, invalid, required } from './checks.js';
 
 interface Selection {
   readonly jobIds?: readonly string[] | undefined;
+  readonly ifRevisions?: readonly number[] | undefined;
   readonly filter?: object;
 }
 
@@ -20,6 +21,10 @@ export function checkedSelection<Given extends Selection>(message: string, given
       `filter.${empty}`,
       'is empty or undefined, which would select more jobs: give a value, or leave it out',
     );
+  }
+  // The cluster can't tell an empty list from a missing one, and would accept any revision.
+  if (selection.ifRevisions?.length === 0 && selection.jobIds?.length !== 0) {
+    throw invalid('ifRevisions', 'is empty: give one revision for each id in jobIds, or leave it out');
   }
   if (selection.jobIds !== undefined || hasCondition(selection.filter ?? {})) return selection;
   for (const name of ['jobIds', 'filter'] as const) {

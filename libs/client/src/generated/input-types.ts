@@ -624,6 +624,8 @@ export interface JobFilter {
    * finished jobs.
    */
   readonly kept?: boolean;
+  /** Only jobs with one of these unique keys, at most 1,000. It excludes `uniqueKey`. */
+  readonly uniqueKeys?: readonly string[];
 }
 
 /** Describes how, where and when a job runs. */

@@ -12,10 +12,7 @@ import type { BulkResult, JobCounts, JobFilter, JobGrouping, JobStats, StatsQuer
 export type JobSetFilter = Omit<
   JobFilter,
   'view' | 'pageSize' | 'parent' | 'oldestFirst' | 'sort' | 'reverse' | 'offset' | 'prioritized' | 'kept'
-> & {
-  /** Only jobs with one of these unique keys, at most 1,000. It excludes `uniqueKey`. */
-  readonly uniqueKeys?: readonly string[] | undefined;
-};
+>;
 
 /** Selects the jobs that a bulk action applies to. */
 export interface JobSelection {

@@ -31,6 +31,11 @@ it('a test client drops a duplicate of a running job, and lists, counts and canc
   expect(await client.get(other.jobId)).toMatchObject({ state: 'ready' });
 });
 
+it('a bulk action refuses an empty list of revisions for its ids', async () => {
+  const selection = { jobIds: ['j0000000000000001'], ifRevisions: [] };
+  await expect(new TestClient().bulk.cancel(selection)).rejects.toThrow('ifRevisions is empty');
+});
+
 it.each([undefined, null, ''])('a filter whose unique key is %j is refused', async (uniqueKey) => {
   const filter = { queue: 'default', uniqueKey: uniqueKey as string };
   const refusal = 'uniqueKey is empty or undefined';

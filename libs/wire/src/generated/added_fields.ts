@@ -588,6 +588,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "ListJobsRequest.reverse",
   "ListJobsRequest.sort",
   "ListJobsRequest.uniqueKey",
+  "ListJobsRequest.uniqueKeys",
   "ListJobsResponse.notKept",
   "ListLimitKeysRequest.name",
   "ListLimitKeysRequest.pageSize",

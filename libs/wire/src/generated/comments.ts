@@ -1159,6 +1159,7 @@ export const comments: Readonly<Record<string, string>> = {
   "ListJobsRequest.offset": "The number of jobs to skip at the start of a sorted list. A request with a page token doesn't skip them again.",
   "ListJobsRequest.prioritized": "If true, selects only the jobs whose priority is not 0. If false, selects only the jobs whose priority is 0.",
   "ListJobsRequest.kept": "If true, selects only the jobs that have finished under a keep policy, or under their queue's limit on finished jobs.",
+  "ListJobsRequest.uniqueKeys": "Only jobs with one of these unique keys, at most 1,000. It excludes unique_key.",
   "JobSort": "The order of a list of jobs. Each order selects the jobs in certain states.",
   "JobSort.UNSPECIFIED": "Jobs in any state, newest first.",
   "JobSort.JOB_SORT_FINISHED": "Finished jobs, starting with the one that finished last. Of jobs that finished together, the newest comes first.",

@@ -4026,6 +4026,7 @@ export interface GivenListJobsRequest {
   readonly offset?: number | undefined;
   readonly prioritized?: boolean | undefined;
   readonly kept?: boolean | undefined;
+  readonly uniqueKeys?: readonly (string)[] | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -4056,6 +4057,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     offset: given.offset,
     prioritized: given.prioritized,
     kept: given.kept,
+    uniqueKeys: given.uniqueKeys,
   };
 }
 

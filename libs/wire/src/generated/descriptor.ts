@@ -8472,6 +8472,11 @@ const schema: unknown = {
                 "kept": {
                   "type": "bool",
                   "id": 524
+                },
+                "uniqueKeys": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 525
                 }
               }
             },

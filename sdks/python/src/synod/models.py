@@ -1207,6 +1207,8 @@ class ListOptions(TypedDict, total=False):
     kept: bool
     """If true, selects only the jobs that have finished under a keep policy, or under their queue's limit
     on finished jobs."""
+    unique_keys: Sequence[str]
+    """Only jobs with one of these unique keys, at most 1,000. It excludes unique_key."""
 
 
 class CancelOptions(TypedDict, total=False):

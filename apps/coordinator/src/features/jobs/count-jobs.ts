@@ -43,7 +43,7 @@ export function countRpcs(modules: CountModules) {
         tag: 'jobs',
         summary: 'Count the jobs that match a filter',
         inQuery: ['groupBy', 'quick'],
-        restOfQuery: { field: 'filter', message: 'JobFilter', names: [...FILTER_FIELDS, 'uniqueKeys'] },
+        restOfQuery: { field: 'filter', message: 'JobFilter', names: FILTER_FIELDS },
         times: SUBMITTED_TIMES,
       },
       handler: unary(async (request, call) => {

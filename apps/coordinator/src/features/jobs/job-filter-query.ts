@@ -7,6 +7,7 @@ export const FILTER_FIELDS = [
   'handler',
   'labels',
   'uniqueKey',
+  'uniqueKeys',
   'limitKey',
   'schedule',
   'date',

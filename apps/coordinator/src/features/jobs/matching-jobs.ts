@@ -24,8 +24,10 @@ const SCAN_BATCH_SIZE = 2_000;
 
 /**
  * Yields each job that matches the filter and is visible to the caller exactly once: first from the active state, then
- * from the history. Each of the two is searched from new to old. A filter with several unique keys takes one such
- * search for each key. Batches may be empty.
+ * from the history. Each of the two is searched from new to old. Batches may be empty.
+ *
+ * Each of several unique keys gets a search of its own, because the history's index would find most jobs for 1,000 keys
+ * together.
  */
 export async function* matchingJobs(
   modules: MatchingModules,

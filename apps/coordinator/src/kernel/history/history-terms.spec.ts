@@ -21,7 +21,7 @@ async function historyOf(records: readonly JobRecord[], indexed = records) {
 }
 
 describe('the search terms of finished jobs', () => {
-  it('find a unique key among thousands by reading one record', async () => {
+  it('find unique keys among thousands by reading about one record for each', async () => {
     const records = Array.from({ length: 4_000 }, (_, at) =>
       aFinishedJob(at, { spec: aSpec({ uniqueKey: `k${at}` }) }),
     );
@@ -29,6 +29,10 @@ describe('the search terms of finished jobs', () => {
     const page = await searchHistory(history, { ...ALL, uniqueKey: 'k77' }, undefined, 10);
     expect(page.records).toEqual([records[77]]);
     expect(history.recordOf).toHaveBeenCalledTimes(1);
+
+    const ofTwoKeys = await searchHistory(history, { ...ALL, uniqueKeys: new Set(['k77', 'k900']) }, undefined, 10);
+    expect(ofTwoKeys.records).toEqual([records[900], records[77]]);
+    expect(jest.mocked(history.recordOf).mock.calls.length).toBeLessThan(10);
   });
 
   it('find a job that needs attention without reading any other record', async () => {

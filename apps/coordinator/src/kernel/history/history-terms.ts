@@ -1,5 +1,5 @@
 import type { JobFilter, JobRecord } from '@synod/jobs';
-import { childGroupOf, isTraceLabel, needsAttention, scheduleIdOf } from '@synod/jobs';
+import { childGroupOf, isTraceLabel, needsAttention, scheduleIdOf, uniqueKeysOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
 // The fields by which finished jobs can be searched. The search index stores a short hash of each field and value,
@@ -66,10 +66,13 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
  * the filter uses no indexed field. `hasKeyTerms` says whether all stored jobs have the terms of their unique keys.
  */
 export function termsOfFilter(filter: JobFilter, hasKeyTerms: boolean): JobTerms {
-  const { states, queue, schedule = '', worker = '', labels = {}, uniqueKey, parent, partGroup } = filter;
+  const { states, queue, schedule = '', worker = '', labels = {}, parent, partGroup } = filter;
+  const keys = uniqueKeysOf(filter);
   const terms: number[][] = [];
   if (filter.needsAttention) terms.push([termOf('attention', '')]);
-  if (uniqueKey !== undefined && hasKeyTerms) terms.push([termOf('keyLow', uniqueKey)], [termOf('keyHigh', uniqueKey)]);
+  if (keys !== undefined && hasKeyTerms) {
+    for (const field of ['keyLow', 'keyHigh'] as const) terms.push([...new Set(keys.map((key) => termOf(field, key)))]);
+  }
   for (const [name, value] of Object.entries(labels)) {
     if (!isTraceLabel(name)) terms.push([termOf('label', labelText(name, value))]);
   }

@@ -20,7 +20,7 @@ _MILLISECOND = timedelta(milliseconds=1)
 _MAPPINGS = (dict, Mapping)
 """A dict is a Mapping too, but checking for the abstract class takes much longer."""
 _FILTER_MODELS = ("JobFilter", "ListOptions")
-_KEY_FILTERS = ("unique_key", "limit_key")
+_KEY_FILTERS = ("unique_key", "unique_keys", "limit_key")
 _UNTYPED_CODEC: JsonCodec[object] = JsonCodec(Any)
 _invalid = InvalidArgumentError.for_field
 _wrong_type = InvalidArgumentError.for_wrong_type
@@ -44,7 +44,7 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
         item_path = f"{path}.{name}" if path else str(name)
         if name not in fields:
             raise _invalid(item_path, f"is not known here: {_suggest(str(name), fields)}")
-        if name in _KEY_FILTERS and model in _FILTER_MODELS and item in (None, ""):
+        if name in _KEY_FILTERS and model in _FILTER_MODELS and not item:
             # The caller means the jobs of one key, and would get or cancel all.
             raise _invalid(item_path, "is empty or None: give a key, or leave it out")
         if name == "payload" and model == "HandlerTask" and is_large(item):

@@ -364,6 +364,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "offset": Field("offset", "int32"),
         "prioritized": Field("prioritized", "bool", has_presence=True),
         "kept": Field("kept", "bool"),
+        "unique_keys": Field("uniqueKeys", "string", is_list=True),
     },
     "CancelOptions": {
         "reason": Field("reason", "string"),

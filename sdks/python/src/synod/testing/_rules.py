@@ -175,6 +175,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "uniqueKey": {"maxCharacters": 1000},
         "handler": {"maxCharacters": 1000},
         "limitKey": {"maxCharacters": 1000},
+        "uniqueKeys": {"maxItems": 1000, "maxCharacters": 1000},
     },
     "SetScheduleRequest": {
         "scheduleId": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True, "mustBeSet": True},

@@ -20,7 +20,7 @@ _GROUP_KEYS: Mapping[str, Callable[[Job], str]] = {
 
 
 def count_jobs(jobs: InMemoryCleanUps, conditions: JobFilter, group_by: JobGrouping | None) -> JobCounts:
-    matching = _matching(jobs, conditions)
+    matching = jobs.matching(cast(ListOptions, conditions))
     if group_by is None:
         return JobCounts(total=len(matching))
     if group_by not in _GROUP_KEYS:
@@ -56,16 +56,10 @@ def delete_jobs(
     return _bulk_result(chosen, job_ids, "it is not a finished job that meets the conditions")
 
 
-def _matching(jobs: InMemoryCleanUps, conditions: JobFilter) -> list[Job]:
-    """A list has all conditions of a filter except for `unique_keys`."""
-    options = cast(ListOptions, {name: value for name, value in conditions.items() if name != "unique_keys"})
-    return [job for job in jobs.matching(options) if jobs.is_match(job.job_id, conditions)]
-
-
 def _selected(
     jobs: InMemoryCleanUps, job_ids: list[str] | None, conditions: JobFilter, action: str, *, dry_run: bool
 ) -> list[Job]:
-    matching = _matching(jobs, conditions)
+    matching = jobs.matching(cast(ListOptions, conditions))
     if job_ids is None:
         if not any(conditions.values()) and not dry_run:
             raise InvalidArgumentError(f"say which jobs to {action}, by their ids or by conditions")

@@ -70,6 +70,11 @@ export function listOrder({ oldestFirst }: Pick<JobFilter, 'oldestFirst'>): (lef
   return oldestFirst ? compareText : (left, right) => compareText(right, left);
 }
 
+/** Returns the unique keys of which a matching job has one, or undefined if the filter names none. */
+export function uniqueKeysOf({ uniqueKey, uniqueKeys }: JobFilter): readonly string[] | undefined {
+  return uniqueKey === undefined ? uniqueKeys && [...uniqueKeys] : [uniqueKey];
+}
+
 /** Whether a finished job may match the filter. */
 export function selectsFinishedJobs({ states }: Pick<JobFilter, 'states'>): boolean {
   return states.length === 0 || states.some((state) => FINAL_JOB_STATES.has(state));

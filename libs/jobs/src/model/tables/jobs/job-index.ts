@@ -1,4 +1,4 @@
-import { matchesFilter, scheduleIdOf } from '../../records/jobs/job-filter.js';
+import { matchesFilter, scheduleIdOf, uniqueKeysOf } from '../../records/jobs/job-filter.js';
 import { parseJobId } from '../../records/jobs/job-id.js';
 import { FINAL_JOB_STATES } from '../../records/jobs/job.js';
 import type { JobId, JobRecord, JobState } from '../../records/jobs/job.js';
@@ -217,8 +217,8 @@ export class JobIndex {
 
   /** Returns the jobs to scan for this filter that are older than `end`, newest first. */
   private candidates(filter: JobFilter, end: JobOrder | undefined): Iterable<JobHandle> {
-    if (filter.uniqueKey !== undefined) return this.uniqueKeys.candidates(filter.uniqueKey, end);
-    return this.walk(filter, (list) => list.descending(end && keyOfId(end)));
+    const ofKeys = uniqueKeysOf(filter)?.map((key) => this.uniqueKeys.candidates(key, end));
+    return ofKeys ? this.merge(filter, ofKeys) : this.walk(filter, (list) => list.descending(end && keyOfId(end)));
   }
 
   /** Yields the jobs to scan for this filter that are newer than `after`, oldest first. */
@@ -231,10 +231,8 @@ export class JobIndex {
       after === undefined ? this.startOf(filter, timeResetSlot) : { slot: after.slot, index: after.index + 1 };
     if (first === undefined) return;
     const end = this.endOf(filter, undefined, timeResetSlot);
-    const handles =
-      filter.uniqueKey === undefined
-        ? this.walk(filter, (list) => list.ascending(keyOfId(first)))
-        : this.uniqueKeys.candidatesFrom(filter.uniqueKey, first);
+    const ofKeys = uniqueKeysOf(filter)?.map((key) => this.uniqueKeys.candidatesFrom(key, first));
+    const handles = ofKeys ? this.merge(filter, ofKeys) : this.walk(filter, (list) => list.ascending(keyOfId(first)));
     for (const handle of handles) {
       if (end !== undefined && !isOlder(this.store.handles.orderOf(handle), end)) return;
       yield handle;
@@ -245,10 +243,17 @@ export class JobIndex {
   private walk(filter: JobFilter, handlesOf: (list: JobList) => IterableIterator<JobHandle>): Iterable<JobHandle> {
     const listed = handlesOf(this.shortest(filter));
     if (!filter.childJobs || this.quietTasks.size === 0) return listed;
+    return this.merge(filter, [listed, handlesOf(this.quietTasks)]);
+  }
+
+  /** Merges sequences of jobs that are each in the filter's order. */
+  private merge(filter: JobFilter, sequences: readonly IterableIterator<JobHandle>[]): IterableIterator<JobHandle> {
+    if (sequences.length <= 1) return sequences[0] ?? [].values();
+    const half = Math.floor(sequences.length / 2);
     const { handles } = this.store;
     const comesFirst = (left: JobHandle, right: JobHandle): boolean =>
       isOlder(handles.orderOf(left), handles.orderOf(right)) === (filter.oldestFirst === true);
-    return union(listed, handlesOf(this.quietTasks), comesFirst);
+    return union(this.merge(filter, sequences.slice(0, half)), this.merge(filter, sequences.slice(half)), comesFirst);
   }
 
   /** Returns where an oldest-first search starts, or undefined if all jobs are too old. After a reset of the time, any job may match. */
@@ -312,7 +317,7 @@ function* union(
   left: Iterator<JobHandle>,
   right: IterableIterator<JobHandle>,
   comesFirst: (left: JobHandle, right: JobHandle) => boolean,
-): Iterable<JobHandle> {
+): IterableIterator<JobHandle> {
   let next = left.next();
   for (const handle of right) {
     for (; !next.done && (next.value === handle || comesFirst(next.value, handle)); next = left.next()) {

@@ -32,6 +32,7 @@ export interface ListJobsRequest {
   'offset'?: (number) | undefined;
   'prioritized'?: (boolean) | undefined;
   'kept'?: (boolean) | undefined;
+  'uniqueKeys'?: readonly (string)[] | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
@@ -68,6 +69,7 @@ export interface ListJobsRequest__Output {
   'offset': (number);
   'prioritized'?: (boolean);
   'kept': (boolean);
+  'uniqueKeys': (string)[];
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import islice
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import TYPE_CHECKING, Any
 
 import synod
 from synod.celery._messages import handler_name, queue_name, task_labels
@@ -25,15 +25,7 @@ from synod.celery._nodes import online_nodes, queues_of
 from synod.celery._revocations import PURGED, UNSTARTED
 
 if TYPE_CHECKING:
-    from synod.models import Job, JobState
-
-
-class _Conditions(TypedDict):
-    """The conditions that select a queue's tasks, in a count and in a list."""
-
-    queue: str
-    states: list[JobState]
-    child_jobs: bool
+    from synod.models import Job, JobFilter
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -66,7 +58,7 @@ class QueueToRedis:
         self._client = synod.default_client()
         self._publisher = RedisPublisher(broker, queue)
         self._handlers = {handler_name(name) for name in options.app.tasks}
-        self._unfinished: _Conditions = {
+        self._unfinished: JobFilter = {
             "queue": queue_name(queue),
             "states": UNFINISHED,
             "child_jobs": True,
