@@ -38,3 +38,9 @@ it('the library retries the codes for which the manual says that a retry helps, 
   // `Write.tryFailed` decides about the first two. Only a worker's stream of output gets TAIL_UNKNOWN.
   expect(differing).toEqual(['WRITE_EXPIRED', 'WRITE_ANSWER_UNKNOWN', 'TAIL_UNKNOWN']);
 });
+
+it("a call that a supported coordinator doesn't have yet asks for the library's version", () => {
+  const fault = toClientError(rpcError('UNIMPLEMENTED', '', 'The server does not implement the method'));
+  expect(fault.code).toBe('unimplemented');
+  expect(fault.message).toContain("upgrade its coordinators to this library's version");
+});

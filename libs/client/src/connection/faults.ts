@@ -3,6 +3,8 @@ import type { StatusName } from '@synod/wire';
 import { clientError, SynodClientError, type SynodClientErrorCode } from '../errors.js';
 
 const UPGRADE_ADVICE = 'the cluster is too old: upgrade it to version 0.8 or later, without --feature-level-max';
+const UNKNOWN_CALL_ADVICE =
+  "the cluster is too old for this call: upgrade its coordinators to this library's version, or check that the address is a coordinator's";
 
 const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
   // A coordinator that shuts down ends its open calls with CANCELLED, so treat that status as `unavailable`.
@@ -37,9 +39,7 @@ export function toClientError(error: unknown): SynodClientError {
   const { facts, message } = toRpcError(error);
   const { reason, violations, retryAfterMs } = facts;
   if (facts.status === 'UNIMPLEMENTED' && reason === '') {
-    return clientError('unimplemented', `${UPGRADE_ADVICE}, or check that the address is a coordinator's`, {
-      cause: error,
-    });
+    return clientError('unimplemented', UNKNOWN_CALL_ADVICE, { cause: error });
   }
   return clientError(codeOf(facts.status, reason, message), message, {
     reason,
