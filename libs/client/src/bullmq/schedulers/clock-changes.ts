@@ -11,6 +11,15 @@ const WEEKS_AHEAD = 53;
 /** Returns a zone's offset from UTC at a time, in milliseconds. */
 type OffsetAt = (timeMs: number) => number;
 
+interface JumpSearch {
+  readonly offsetAt: OffsetAt;
+  readonly afterMs: number;
+  readonly jumpMs: number | undefined;
+}
+
+/** The latest search in each time zone. A search reads over 100 offsets, and programs upsert many schedulers at once. */
+const searches = new Map<string, JumpSearch>();
+
 export interface ClockRule {
   readonly dst: DstRule;
   /** The next jump of the clock, if the pattern has several times in the skipped hour that would share one run. */
@@ -20,14 +29,22 @@ export interface ClockRule {
 /** Returns the rule that comes closest to BullMQ's at the zone's next jump after `afterMs`. */
 export function clockRuleOf({ hours, firesOncePerHour }: Pattern, timeZone: string, afterMs: number): ClockRule {
   if (hours.size === 24) return { dst: 'both' };
-  const offsetAt = offsetsOf(timeZone);
-  const jumpMs = nextJumpMs(offsetAt, afterMs);
+  const { offsetAt, jumpMs } = searchJump(timeZone, afterMs);
   if (jumpMs === undefined) return { dst: 'once' };
   const hasHour = (offsetMs: number) => hours.has(new Date(jumpMs + offsetMs).getUTCHours());
   if (!hasHour(offsetAt(jumpMs - 1))) return { dst: 'once' };
   // The moved times coincide with those of the following hour.
   if (hasHour(offsetAt(jumpMs))) return { dst: 'skip' };
   return { dst: 'once', ...(!firesOncePerHour && { mergesAtMs: jumpMs }) };
+}
+
+function searchJump(timeZone: string, afterMs: number): JumpSearch {
+  const latest = searches.get(timeZone);
+  if (latest && afterMs >= latest.afterMs && afterMs < (latest.jumpMs ?? latest.afterMs + HOUR_MS)) return latest;
+  const offsetAt = offsetsOf(timeZone);
+  const search = { offsetAt, afterMs, jumpMs: nextJumpMs(offsetAt, afterMs) };
+  searches.set(timeZone, search);
+  return search;
 }
 
 /** Returns when the zone's clock next jumps forward, if it does so within a year. */

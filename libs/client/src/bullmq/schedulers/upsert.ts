@@ -5,6 +5,7 @@ import { ignoring, retryOnConflict } from '../errors.js';
 import { encode, loadEnvelope, type Envelope } from '../jobs/envelope.js';
 import { getRecord, readEnvelope } from '../jobs/find.js';
 import type { Scope } from '../scope.js';
+import { isStored } from './is-stored.js';
 import { pendingRuns, removeRun } from './pending-runs.js';
 import { hasSameTiming, timeFields, timesOf, type Repeat } from './times.js';
 
@@ -38,7 +39,7 @@ export async function upsertScheduler(
   upsert: Upsert,
 ): Promise<{ readonly jobId?: string | undefined; readonly nextNominalMs?: number | undefined }> {
   const { scheduleId } = upsert;
-  const { addsRun, written } = await retryOnConflict(() => setSchedule(scope, upsert));
+  const { addsRun, schedule: written } = await retryOnConflict(() => setSchedule(scope, upsert));
   let schedule = written;
   // A run that starts after the write has the new template, so only the runs that the write has met may be outdated.
   if (!schedule || hasUnfinishedRuns(schedule)) {
@@ -72,8 +73,11 @@ async function addRun({ client }: Scope, scheduleId: string, replaced?: Job): Pr
   return (await client.schedules.trigger(scheduleId, { idempotencyKey })).jobId;
 }
 
-/** Writes the schedule. Returns whether a run is to be added at once, and the schedule after the write. */
-async function setSchedule(scope: Scope, upsert: Upsert): Promise<{ addsRun: boolean; written: Schedule | undefined }> {
+/** Writes the schedule, unless it is stored already. Returns it, and whether a run is to be added at once. */
+async function setSchedule(
+  scope: Scope,
+  upsert: Upsert,
+): Promise<{ addsRun: boolean; schedule: Schedule | undefined }> {
   const { client } = scope;
   const { scheduleId, template, job, repeat, startsNow, limit } = upsert;
   const old = await findSchedule(scope, scheduleId);
@@ -91,12 +95,10 @@ async function setSchedule(scope: Scope, upsert: Upsert): Promise<{ addsRun: boo
   const maxRuns = (old ? old.counts.fired + old.counts.caughtUp : 0) + runsLeft;
   const fields = timeFields(times);
   const limited = maxRuns <= MAX_RUNS && fields.startAtMs !== undefined && { maxRuns };
-  const { schedule } = await client.schedules.set(
-    scheduleId,
-    { ...fields, ...limited, overlap: 'skipIfPending', job },
-    { ifRevision: old?.revision ?? 0, returnSchedule: true },
-  );
-  return { addsRun, written: schedule };
+  const spec = { ...fields, ...limited, overlap: 'skipIfPending' as const, job };
+  if (kept && isStored(spec, kept.spec)) return { addsRun, schedule: kept };
+  const options = { ifRevision: old?.revision ?? 0, returnSchedule: true };
+  return { addsRun, schedule: (await client.schedules.set(scheduleId, spec, options)).schedule };
 }
 
 /**
