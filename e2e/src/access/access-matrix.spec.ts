@@ -17,7 +17,7 @@ const READER = [
   'listScheduleDays',
   'downloadValue',
   ...names('getJobTimeline getTaskMap listStuckJobs'),
-  ...names('getStepNeeds countWaitingSteps listWaitingSteps'),
+  ...names('getStepNeeds countQueuedJobs countWaitingSteps listWaitingSteps'),
   ...names('listQueueKeys getQueueKey'),
   ...names('listLimits getLimit listLimitKeys getLimitKey'),
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules

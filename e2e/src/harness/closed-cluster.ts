@@ -36,6 +36,7 @@ const HARMLESS_BODIES: Readonly<Record<string, object>> = {
 /** The queries of the routes that require one. */
 const QUERIES: Readonly<Record<string, string>> = {
   checkFence: '?fencingToken=1',
+  countQueuedJobs: '?queue=blue',
   countWaitingSteps: '?queue=blue',
   listWaitingSteps: '?queue=blue',
   getStepNeeds: '?step=load',

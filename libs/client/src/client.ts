@@ -82,7 +82,7 @@ import type { JobProgress, ProgressOptions } from './output/progress.js';
 import { Definitions } from './admin/definitions.js';
 import { LimitsClient } from './admin/limits.js';
 import { QueuesClient } from './admin/queues.js';
-import { StepReads } from './step-reads.js';
+import { BullmqReads } from './bullmq-reads.js';
 import { Schedules } from './schedules/schedules.js';
 import { Secrets } from './admin/secrets.js';
 import { signalJob, type SignalOptions } from './jobs/signals.js';
@@ -292,7 +292,7 @@ export class SynodClient {
   /** Single sign-on: providers, their rules, and sessions. */
   readonly sso: SsoClient;
   /** @internal */
-  readonly steps: StepReads;
+  readonly bullmqReads: BullmqReads;
   private readonly submittedBy: string;
   private readonly checkAnswer: typeof refuseOwnDuplicate;
   private readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
@@ -336,7 +336,7 @@ export class SynodClient {
     this.limits = new LimitsClient(this.calls);
     this.access = new AccessClient(this.calls);
     this.sso = new SsoClient(this.calls);
-    this.steps = new StepReads(this.calls);
+    this.bullmqReads = new BullmqReads(this.calls);
   }
 
   /**

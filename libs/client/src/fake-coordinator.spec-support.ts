@@ -143,6 +143,7 @@ export class FakeCoordinator {
       getJobTimeline: unimplemented,
       getTaskMap: unimplemented,
       getStepNeeds: unimplemented,
+      countQueuedJobs: unimplemented,
       countWaitingSteps: unimplemented,
       listWaitingSteps: unimplemented,
       listStuckJobs: unimplemented,

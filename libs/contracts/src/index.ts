@@ -233,6 +233,7 @@ export {
   cancelJobsFromWire,
   changeJobsFromWire,
   countJobsFromWire,
+  countQueuedJobsFromWire,
   deleteJobsFromWire,
   retryJobsFromWire,
   statsFromWire,

@@ -551,6 +551,6 @@ export { mayBeRetry } from './model/records/cluster/write-try.js';
 export type { Execution, SubmissionKey, WriteTry } from './model/records/cluster/write-try.js';
 export type { WriteEffect } from './state-machine/state-machine-port.js';
 export { isEffect, submissionKeyOf } from './features/writes/apply-write.js';
-export { compareRanked, rankOf, SORTED_STATES } from './model/records/jobs/job-sort.js';
+export { compareRanked, priorityRank, rankOf, SORTED_STATES } from './model/records/jobs/job-sort.js';
 export type { JobSort, RankedJob } from './model/records/jobs/job-sort.js';
-export type { SortedIndex, SortedRange } from './features/jobs/sorted-jobs-view.js';
+export type { RankRange, SortedIndex, SortedRange } from './features/jobs/sorted-jobs-view.js';

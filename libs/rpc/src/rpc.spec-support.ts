@@ -35,6 +35,7 @@ export function jobHandlers(handlers: Partial<JobHandlers>): JobHandlers {
     listWaitingSteps: none,
     listStuckJobs: none,
     countJobs: none,
+    countQueuedJobs: none,
     getStats: none,
     getJobLines: none,
     resubmitJob: none,

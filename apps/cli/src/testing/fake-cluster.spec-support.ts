@@ -182,6 +182,7 @@ export class FakeCluster {
       getJobTimeline: unary(async () => ({})),
       getTaskMap: unary(async () => ({})),
       getStepNeeds: unary(async () => ({})),
+      countQueuedJobs: unary(async () => ({})),
       countWaitingSteps: unary(async () => ({})),
       listWaitingSteps: unary(async () => ({})),
       listStuckJobs: unary(async () => ({})),

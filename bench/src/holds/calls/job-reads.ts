@@ -51,6 +51,9 @@ export const JOB_READ_CALLS = {
   GetStepNeeds: ({ send, largeJobs }) =>
     send('a running workflow', { jobId: largeJobs['a running workflow'], step: 'step-0' }),
 
+  CountQueuedJobs: ({ send }) =>
+    send('the most priorities', { queue: 'default', priorities: Array.from({ length: 1_000 }, (_, index) => index) }),
+
   CountWaitingSteps: ({ send }) => send('a queue', { queue: 'default' }),
 
   ListWaitingSteps: ({ send }) => send('a full page', { queue: 'default', pageSize: PAGE_MAX_JOBS }),

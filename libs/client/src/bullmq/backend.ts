@@ -114,7 +114,7 @@ export class SynodBackend extends EventEmitter {
         addFlow: (entries: Parameters<IQueueBackend['addFlow']>[0]) => addFlows(scope, entries),
         ...addMethods(scope, name),
         ...caughtUp(scope, readMethods(scope, qualifiedName)),
-        ...caughtUp(scope, listMethods(scope)),
+        ...caughtUp(scope, listMethods(scope, qualifiedName)),
         ...caughtUp(scope, countMethods(scope)),
         ...changeMethods(scope),
         ...outputMethods(scope),

@@ -1,10 +1,11 @@
 import { parseJobId } from '@synod/jobs';
 import type { ChangeJob, JobFilter, JobId } from '@synod/jobs';
-import { BULK_MAX_JOBS, ENUM_NAMES } from '@synod/wire';
+import { BULK_MAX_JOBS, ENUM_NAMES, PAGE_MAX_JOBS } from '@synod/wire';
 import type {
   WireCancelJobsRequest,
   WireChangeJobsRequest,
   WireCountJobsRequest,
+  WireCountQueuedJobsRequest,
   WireDeleteJobsRequest,
   WireGetStatsRequest,
   WireRetryJobsRequest,
@@ -12,6 +13,7 @@ import type {
 import { enumCodec } from '../enums.js';
 import { readFilter, FILTER_VALUE_RULE } from './job-filter.js';
 import { readChange } from './job-requests.js';
+import { NAME_RULE } from './queues.js';
 import { enumValue } from '../validation/reader.js';
 import { JOB_ID_RULE, REASON_RULE } from '../validation/rules.js';
 import { Violations } from '../validation/violations.js';
@@ -148,4 +150,17 @@ function readRevisions(
     revisions.set(jobId, revision);
   }
   return revisions;
+}
+
+export function countQueuedJobsFromWire(request: WireCountQueuedJobsRequest): {
+  readonly queue: string;
+  readonly dueBeforeMs: number;
+  readonly priorities: readonly number[];
+} {
+  const violations = new Violations();
+  const queue = violations.text('', 'queue', request.queue, NAME_RULE);
+  const dueBeforeMs = violations.unsigned('', 'due_before_ms', request.dueBeforeMs);
+  violations.list('', 'priorities', request.priorities, PAGE_MAX_JOBS);
+  violations.throwIfAny();
+  return { queue, dueBeforeMs, priorities: request.priorities };
 }

@@ -7964,6 +7964,10 @@ const schema: unknown = {
                   "requestType": "GetStepNeedsRequest",
                   "responseType": "GetStepNeedsResponse"
                 },
+                "CountQueuedJobs": {
+                  "requestType": "CountQueuedJobsRequest",
+                  "responseType": "CountQueuedJobsResponse"
+                },
                 "CountWaitingSteps": {
                   "requestType": "CountWaitingStepsRequest",
                   "responseType": "CountWaitingStepsResponse"
@@ -9923,6 +9927,36 @@ const schema: unknown = {
                 },
                 "count": {
                   "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "CountQueuedJobsRequest": {
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                },
+                "dueBeforeMs": {
+                  "type": "int64",
+                  "id": 2
+                },
+                "priorities": {
+                  "rule": "repeated",
+                  "type": "int32",
+                  "id": 3
+                }
+              }
+            },
+            "CountQueuedJobsResponse": {
+              "fields": {
+                "due": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "ready": {
+                  "rule": "repeated",
+                  "type": "uint32",
                   "id": 2
                 }
               }

@@ -46,6 +46,8 @@ import type { Confirm as _synod_v1_Confirm, Confirm__Output as _synod_v1_Confirm
 import type { Confirmed as _synod_v1_Confirmed, Confirmed__Output as _synod_v1_Confirmed__Output } from './synod/v1/Confirmed.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from './synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from './synod/v1/CountJobsResponse.js';
+import type { CountQueuedJobsRequest as _synod_v1_CountQueuedJobsRequest, CountQueuedJobsRequest__Output as _synod_v1_CountQueuedJobsRequest__Output } from './synod/v1/CountQueuedJobsRequest.js';
+import type { CountQueuedJobsResponse as _synod_v1_CountQueuedJobsResponse, CountQueuedJobsResponse__Output as _synod_v1_CountQueuedJobsResponse__Output } from './synod/v1/CountQueuedJobsResponse.js';
 import type { CountWaitingStepsRequest as _synod_v1_CountWaitingStepsRequest, CountWaitingStepsRequest__Output as _synod_v1_CountWaitingStepsRequest__Output } from './synod/v1/CountWaitingStepsRequest.js';
 import type { CountWaitingStepsResponse as _synod_v1_CountWaitingStepsResponse, CountWaitingStepsResponse__Output as _synod_v1_CountWaitingStepsResponse__Output } from './synod/v1/CountWaitingStepsResponse.js';
 import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
@@ -384,6 +386,8 @@ export interface ProtoGrpcType {
       ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
+      CountQueuedJobsRequest: MessageTypeDefinition<_synod_v1_CountQueuedJobsRequest, _synod_v1_CountQueuedJobsRequest__Output>
+      CountQueuedJobsResponse: MessageTypeDefinition<_synod_v1_CountQueuedJobsResponse, _synod_v1_CountQueuedJobsResponse__Output>
       CountWaitingStepsRequest: MessageTypeDefinition<_synod_v1_CountWaitingStepsRequest, _synod_v1_CountWaitingStepsRequest__Output>
       CountWaitingStepsResponse: MessageTypeDefinition<_synod_v1_CountWaitingStepsResponse, _synod_v1_CountWaitingStepsResponse__Output>
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>

@@ -311,6 +311,8 @@ export type { JobGrouping as WireJobGroupingInput, JobGrouping__Output as WireJo
 export type { CountJobsRequest as WireCountJobsRequestInput, CountJobsRequest__Output as WireCountJobsRequest } from './synod/v1/CountJobsRequest.js';
 export type { CountJobsResponse as WireCountJobsResponseInput, CountJobsResponse__Output as WireCountJobsResponse } from './synod/v1/CountJobsResponse.js';
 export type { JobCount as WireJobCountInput, JobCount__Output as WireJobCount } from './synod/v1/JobCount.js';
+export type { CountQueuedJobsRequest as WireCountQueuedJobsRequestInput, CountQueuedJobsRequest__Output as WireCountQueuedJobsRequest } from './synod/v1/CountQueuedJobsRequest.js';
+export type { CountQueuedJobsResponse as WireCountQueuedJobsResponseInput, CountQueuedJobsResponse__Output as WireCountQueuedJobsResponse } from './synod/v1/CountQueuedJobsResponse.js';
 export type { CancelJobsRequest as WireCancelJobsRequestInput, CancelJobsRequest__Output as WireCancelJobsRequest } from './synod/v1/CancelJobsRequest.js';
 export type { CancelJobsResponse as WireCancelJobsResponseInput, CancelJobsResponse__Output as WireCancelJobsResponse } from './synod/v1/CancelJobsResponse.js';
 export type { RetryJobsRequest as WireRetryJobsRequestInput, RetryJobsRequest__Output as WireRetryJobsRequest } from './synod/v1/RetryJobsRequest.js';

@@ -36,6 +36,8 @@ import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResp
 import type { CleanUp as _synod_v1_CleanUp, CleanUp__Output as _synod_v1_CleanUp__Output } from './synod/v1/CleanUp.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from './synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from './synod/v1/CountJobsResponse.js';
+import type { CountQueuedJobsRequest as _synod_v1_CountQueuedJobsRequest, CountQueuedJobsRequest__Output as _synod_v1_CountQueuedJobsRequest__Output } from './synod/v1/CountQueuedJobsRequest.js';
+import type { CountQueuedJobsResponse as _synod_v1_CountQueuedJobsResponse, CountQueuedJobsResponse__Output as _synod_v1_CountQueuedJobsResponse__Output } from './synod/v1/CountQueuedJobsResponse.js';
 import type { CountWaitingStepsRequest as _synod_v1_CountWaitingStepsRequest, CountWaitingStepsRequest__Output as _synod_v1_CountWaitingStepsRequest__Output } from './synod/v1/CountWaitingStepsRequest.js';
 import type { CountWaitingStepsResponse as _synod_v1_CountWaitingStepsResponse, CountWaitingStepsResponse__Output as _synod_v1_CountWaitingStepsResponse__Output } from './synod/v1/CountWaitingStepsResponse.js';
 import type { DeleteJobRequest as _synod_v1_DeleteJobRequest, DeleteJobRequest__Output as _synod_v1_DeleteJobRequest__Output } from './synod/v1/DeleteJobRequest.js';
@@ -266,6 +268,8 @@ export interface ProtoGrpcType {
       ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
+      CountQueuedJobsRequest: MessageTypeDefinition<_synod_v1_CountQueuedJobsRequest, _synod_v1_CountQueuedJobsRequest__Output>
+      CountQueuedJobsResponse: MessageTypeDefinition<_synod_v1_CountQueuedJobsResponse, _synod_v1_CountQueuedJobsResponse__Output>
       CountWaitingStepsRequest: MessageTypeDefinition<_synod_v1_CountWaitingStepsRequest, _synod_v1_CountWaitingStepsRequest__Output>
       CountWaitingStepsResponse: MessageTypeDefinition<_synod_v1_CountWaitingStepsResponse, _synod_v1_CountWaitingStepsResponse__Output>
       DeleteJobRequest: MessageTypeDefinition<_synod_v1_DeleteJobRequest, _synod_v1_DeleteJobRequest__Output>

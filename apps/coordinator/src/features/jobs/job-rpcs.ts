@@ -53,6 +53,7 @@ import { changeRpcs } from './change-job.js';
 import { checkFenceHandler } from './check-fence.js';
 import { withOtherValues } from './copy-values.js';
 import { countRpcs } from './count-jobs.js';
+import { countQueuedRpcs } from './count-queued.js';
 import { waitingStepRpcs } from './waiting-steps.js';
 import { deleteRpcs } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
@@ -101,6 +102,8 @@ export interface JobRpcModules extends DeleteModules, SubmitStreamModules, Pick<
 export function jobRpcs(modules: JobRpcModules) {
   return defineRpcs({
     ...countRpcs(modules),
+
+    ...countQueuedRpcs(modules),
 
     ...waitingStepRpcs(modules),
 

@@ -16,7 +16,7 @@ export interface SortedListModules extends ListJobsModules {
 }
 
 /** How many jobs one step adds to an index, which takes a few milliseconds. */
-const INDEXED_AT_ONCE = 1_000;
+export const INDEXED_AT_ONCE = 1_000;
 const SCANNED_AT_ONCE = 500;
 
 /** Returns the jobs of a range, or undefined if the index that it needs is still being built. */

@@ -14,6 +14,7 @@ export const READ_ACTIONS: readonly Action[] = [
   ({ api }) => api.call('ListJobs', { uniqueKey: 'customer-1', pageSize: 20 }),
   ({ api }) => api.call('ListStuckJobs', {}),
   (scene) => scene.api.attempt('GetStepNeeds', { jobId: recentJob(scene), step: 'load' }),
+  ({ api, random }) => api.call('CountQueuedJobs', { queue: random.pick(QUEUES), priorities: [0, 1] }),
   ({ api, random }) => api.call('CountWaitingSteps', { queue: random.pick(QUEUES) }),
   ({ api, random }) => api.call('ListWaitingSteps', { queue: random.pick(QUEUES), pageSize: 20 }),
   ({ api }) => api.call('ListQueues', {}),

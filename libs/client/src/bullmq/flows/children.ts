@@ -28,11 +28,11 @@ export interface FetchedDependency extends Dependency {
   readonly job: Job;
 }
 
-async function readNeeds(scope: Scope, id: string, namedStates: readonly ('succeeded' | 'failed')[]) {
-  const parent = await findParent(scope, id);
+async function readNeeds(scope: Scope, parent: Job | undefined, namedStates: readonly ('succeeded' | 'failed')[]) {
   const flowId = parent?.parent;
   if (!parent || !flowId) return undefined;
-  const needs = await scope.client.steps.needs(flowId, parent.part ?? '', namedStates).catch(ignoring('notFound'));
+  const reading = scope.client.bullmqReads.stepNeeds(flowId, parent.part ?? '', namedStates);
+  const needs = await reading.catch(ignoring('notFound'));
   return needs && { parent, flowId, needs };
 }
 
@@ -40,7 +40,7 @@ async function readNeeds(scope: Scope, id: string, namedStates: readonly ('succe
 export async function countDependencies(scope: Scope, id: string): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>();
   const add = (kind: string, count: number) => counts.set(kind, (counts.get(kind) ?? 0) + count);
-  const found = await readNeeds(scope, id, ['failed']);
+  const found = await readNeeds(scope, await findParent(scope, id), ['failed']);
   if (!found) return counts;
   for (const [state, { count }] of found.needs) {
     if (state !== 'failed') add(state === 'succeeded' ? 'processed' : 'unprocessed', count);
@@ -53,12 +53,13 @@ export async function countDependencies(scope: Scope, id: string): Promise<Reado
 }
 
 export async function readDependencies(scope: Scope, id: string): Promise<Dependency[]> {
-  const found = await readNeeds(scope, id, ['succeeded', 'failed']);
+  const parent = await findParent(scope, id);
+  const { children = [] } = parent?.parent ? await readEnvelope(scope, parent) : {};
+  const found = children.length > 0 && (await readNeeds(scope, parent, ['succeeded', 'failed']));
   if (!found) return [];
-  const { parent, flowId, needs } = found;
+  const { flowId, needs } = found;
   const succeeded = new Set(needs.get('succeeded')?.names);
   const failed = new Set(needs.get('failed')?.names);
-  const { children = [] } = await readEnvelope(scope, parent);
   return children.map((child) => {
     if (failed.has(child.step)) return { flowId, kind: KIND_OF_FAILURE[child.onFailure], ...child };
     return { flowId, kind: succeeded.has(child.step) ? 'processed' : 'unprocessed', ...child };

@@ -5,6 +5,7 @@ import { mapInParallel, rangeOf } from '../lists.js';
 import type { Scope } from '../scope.js';
 import { countDependencies, fetchDependencies, readDependencies } from './children.js';
 import type { Dependency, FetchedDependency } from './children.js';
+import { noteChildren } from './noted-children.js';
 
 const DEFAULT_PAGE_SIZE = 20;
 
@@ -74,6 +75,7 @@ export function dependencyMethods(scope: Scope, qualifiedName: string) {
       const ignored = await reasonsOf(scope, page('ignored').items);
       const unprocessed = page('unprocessed').items.map(({ key }) => key);
       const failed = page('failed').items.map(({ key }) => key);
+      noteChildren(scope, dependencies);
       if (wantsAll) return { processed, ignored, unprocessed, failed };
       return {
         ...(options.processed && { processed, nextProcessedCursor: page('processed').next }),

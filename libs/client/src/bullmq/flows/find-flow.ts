@@ -6,7 +6,7 @@ import { tokenLabelOf } from './ids.js';
 
 const readsByClient = new WeakMap<SynodClient, SharedReads<Job | undefined>>();
 
-/** Finds the workflow of a child with a generated id. `getFlow` looks up all children at once, so they share the search. */
+/** Finds the workflow of a child with a generated id. Lookups of its children at the same time share the search. */
 export function findFlowOfChild({ client }: Scope, rootId: string, step: string): Promise<Job | undefined> {
   const reads = readsByClient.get(client) ?? new SharedReads<Job | undefined>();
   readsByClient.set(client, reads);

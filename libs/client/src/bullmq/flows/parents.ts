@@ -12,13 +12,16 @@ export function parentLabelOf(queue: string): Record<string, string> {
 }
 
 export function countWaitingParents({ client, queue }: Scope): Promise<number> {
-  return client.steps.countWaiting({ queue, labels: parentLabelOf(queue) });
+  return client.bullmqReads.countWaitingSteps({ queue, labels: parentLabelOf(queue) });
 }
 
 /** Returns `count` of the jobs that wait for their children, from the position `offset` on. */
 export async function waitingParents(scope: Scope, oldestFirst: boolean, offset = 0, count = Infinity): Promise<Job[]> {
   const { client, queue } = scope;
-  const ids = await client.steps.listWaiting({ queue, labels: parentLabelOf(queue) }, { oldestFirst, offset, count });
+  const ids = await client.bullmqReads.listWaitingSteps(
+    { queue, labels: parentLabelOf(queue) },
+    { oldestFirst, offset, count },
+  );
   const parents = await mapInParallel(ids, (id) => {
     const [jobId = '', step = ''] = id.split('.');
     // The cluster lists no step of a cancelled workflow.

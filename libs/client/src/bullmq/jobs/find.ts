@@ -4,12 +4,15 @@ import { ifExpired, ignoring, missingJob, refuse, wrongState } from '../errors.j
 import { findFlowOfChild } from '../flows/find-flow.js';
 import { ROOT_STEP, parseChildId } from '../flows/ids.js';
 import { handlerOf, idOfKey, isHashOfId, keyOf } from '../names.js';
+import { Recent } from '../recent.js';
 import { isNextRun } from '../schedulers/ids.js';
 import type { Scope } from '../scope.js';
 import { loadEnvelope, type Envelope } from './envelope.js';
 import { idOf, isPrefetched, stateOf } from './json.js';
 
 const SYNOD_ID = /^j[\da-z]{16}$/;
+
+const recentSteps = new Recent<Job>();
 
 /** Finds a job by its BullMQ id. Each kind of id leads to an index, so a miss costs no scan. Loads no stored result. */
 export async function findJob(scope: Scope, id: string): Promise<Job | undefined> {
@@ -19,9 +22,15 @@ export async function findJob(scope: Scope, id: string): Promise<Job | undefined
   return own && job?.jobId === own.context.jobId && isPrefetched(job) ? { ...job, state: 'running' } : job;
 }
 
-/** Like {@link findJob}, for a job that is expected to have children. It doesn't fetch their specs with its flow. */
-export function findParent(scope: Scope, id: string): Promise<Job | undefined> {
-  return findRecord(scope, id, 'summary');
+/** Notes a job that is about to be returned to BullMQ, which may ask for its children next. */
+export function noteStep({ client, queue }: Scope, id: string, job: Job | undefined): void {
+  if (job?.parent) recentSteps.set(client, `${queue} ${id}`, job);
+}
+
+/** Finds a job in order to read its children. Its state may be out of date, because its children never change. */
+export async function findParent(scope: Scope, id: string): Promise<Job | undefined> {
+  // The summary of its flow spares the specs of all other steps.
+  return recentSteps.get(scope.client, `${scope.queue} ${id}`) ?? findRecord(scope, id, 'summary');
 }
 
 async function findRecord(scope: Scope, id: string, view?: JobFilter['view']): Promise<Job | undefined> {
@@ -84,7 +93,7 @@ export function getRecord({ client }: Scope, jobId: string): Promise<Job | undef
   return client.get(jobId, { loadResult: false }).catch(ignoring('notFound', 'invalidArgument'));
 }
 
-function isVisible({ queue }: Scope, job: Job): boolean {
+export function isVisible({ queue }: Scope, job: Job): boolean {
   return (
     job.spec.handler?.handler === handlerOf(queue) && !job.removed && !job.attemptsNotKept && stateOf(job) !== 'unknown'
   );

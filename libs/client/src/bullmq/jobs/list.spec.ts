@@ -17,7 +17,7 @@ it.each([
       yield { jobId: `job-${at}`, state, spec: { priority, handler: { handler: handlerOf('mail') } } };
     }
   }
-  const { getRanges } = listMethods({ queue: 'mail', client: { list } } as unknown as Scope);
+  const { getRanges } = listMethods({ queue: 'mail', client: { list } } as unknown as Scope, 'bull:mail');
   const [ids] = await getRanges([type], 900_000, 900_019);
   expect(ids).toEqual(Array.from({ length: 20 }, (_, at) => `job-${900_000 + at}`));
   expect(requests).toBe(1);

@@ -1,5 +1,6 @@
 import type { IQueueBackend } from 'bullmq';
 import type { Job, JobFilter } from '../../index.js';
+import { findNotedChild } from '../flows/noted-children.js';
 import { waitingParents } from '../flows/parents.js';
 import { mapInParallel, rangeOf, take } from '../lists.js';
 import { handlerOf } from '../names.js';
@@ -86,7 +87,7 @@ async function jobsInRange(scope: Scope, state: string, ascending: boolean, star
   return rangeOf(await sliceOf(scope, state, ascending, 0, Infinity), start, end);
 }
 
-export function listMethods(scope: Scope) {
+export function listMethods(scope: Scope, qualifiedName: string) {
   /** BullMQ asks for each job of a range in the same turn of the event loop. These records spare it the requests. */
   const justListed = new Map<string, Job>();
 
@@ -108,7 +109,8 @@ export function listMethods(scope: Scope) {
     async getJobData(id) {
       const listed = justListed.get(id);
       justListed.delete(id);
-      return listed ? readJson(scope, listed) : findJson(scope, id);
+      if (listed) return readJson(scope, listed);
+      return findJson(scope, id, await findNotedChild(scope, `${qualifiedName}:${id}`));
     },
   } satisfies Partial<IQueueBackend>;
 }

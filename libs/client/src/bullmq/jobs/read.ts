@@ -4,7 +4,7 @@ import { ifExpired, ignoring, missingJob } from '../errors.js';
 import { collect, rangeOf } from '../lists.js';
 import type { Scope } from '../scope.js';
 import { textOf } from './envelope.js';
-import { findJob, readShownEnvelope } from './find.js';
+import { findJob, noteStep, readShownEnvelope } from './find.js';
 import { jobJson, stateOf } from './json.js';
 import { readRows } from './log-lines.js';
 
@@ -25,10 +25,12 @@ export async function readJson(scope: Scope, job: Job): Promise<JobJson> {
 /**
  * Describes the job with this id as it is when the read ends. An active job may end while its worker is asked for the
  * progress, and a program that then calls `getState` would see a completed job without its return value.
+ * `fetched` is the job's record, if the caller has just read it.
  */
-export async function findJson(scope: Scope, id: string): Promise<JobJson | undefined> {
-  const job = await findJob(scope, id);
+export async function findJson(scope: Scope, id: string, fetched?: Job): Promise<JobJson | undefined> {
+  const job = fetched ?? (await findJob(scope, id));
   const json = job && (await readJson(scope, job));
+  noteStep(scope, id, job);
   if (stateOf(job) !== 'active' || scope.activeJobs.find(scope.queue, id)) return json;
   const latest = await findJob(scope, id);
   return stateOf(latest) === 'active' ? json : latest && readJson(scope, latest);

@@ -21,12 +21,17 @@ export interface SortedRange {
   readonly limit: number;
 }
 
+/** The ranks from `lowest` up to but not including `end`. */
+export type RankRange = readonly [lowest: number, end: number];
+
 /** Finds the jobs at any position of a queue's orders, without reading their records. */
 export interface SortedJobsView {
   /** Builds the index further, by at most `maxJobs` jobs. Returns true if it is complete. */
   build(index: SortedIndex, maxJobs: number): boolean;
   /** The index must be complete. As users see them, the ready jobs include the prefetched ones that wait for a slot. */
   read(index: SortedIndex, range: SortedRange): RankedJob[];
+  /** Counts the jobs in each range of ranks, whatever `prioritized` says. The index must be complete. */
+  count(index: SortedIndex, ranges: readonly RankRange[]): number[];
 }
 
 /** Positions in a list, from `start` up to but not including `end`. */
@@ -38,11 +43,16 @@ export function sortedJobsView(current: () => JobsState): SortedJobsView {
     read(index, range) {
       const state = current();
       const { groupId } = state.options;
-      return readKeys(state, index, range).map((key) => ({
+      const keys = withList(state, index, (list) => readSpans(list, spansOf(list, index), range)) ?? [];
+      return keys.map((key) => ({
         rank: key.rank,
         jobId: mintJobId(groupId, key.slot, key.index),
       }));
     },
+    count: (index, ranges) =>
+      withList(current(), index, (list) =>
+        ranges.map(([lowest, end]) => countBelow(list, end) - countBelow(list, lowest)),
+      ) ?? ranges.map(() => 0),
   };
 }
 
@@ -64,30 +74,36 @@ function buildOrders({ jobs, queues }: JobsState, queue: string, maxJobs: number
   return scan.last === undefined;
 }
 
-function readKeys(state: JobsState, index: SortedIndex, range: SortedRange): SortKey[] {
+/** Calls `read` with the index's list, if the queue has one. */
+function withList<Result>(state: JobsState, index: SortedIndex, read: (list: JobList) => Result): Result | undefined {
   if (index.sort === 'finished') {
     const list = state.keptJobs.byFinish(index.queue, index.outcome);
-    return list === undefined ? [] : readSpans(list, [[0, list.size]], range);
+    return list && read(list);
   }
   const orders = state.queues.find(index.queue)?.orders;
-  if (orders === undefined) return [];
-  if (index.sort === 'due') return readSpans(orders.due, [[0, orders.due.size]], range);
+  if (orders === undefined) return undefined;
+  if (index.sort === 'due') return read(orders.due);
 
   // A prefetched job stops waiting for a slot without any change of its own, so it joins the order only for this read.
   const prefetched = [...state.workers.prefetched.workers()]
     .flatMap((worker) => jobsWaitingForSlot(state, worker))
     .filter(({ terms }) => terms.queue === index.queue);
   for (const { handle, terms } of prefetched) orders.addReady(handle, terms.priority);
-  const keys = readSpans(orders.priority, prioritySpans(orders.priority, index.prioritized), range);
+  const result = read(orders.priority);
   for (const { handle } of prefetched) orders.priority.remove(handle);
-  return keys;
+  return result;
 }
 
-function prioritySpans(list: JobList, prioritized: boolean | undefined): Span[] {
-  if (prioritized === undefined) return [[0, list.size]];
-  const start = list.countBefore({ rank: 0, slot: 0, index: 0 });
-  const end = list.countBefore({ rank: 1, slot: 0, index: 0 });
-  if (!prioritized) return [[start, end]];
+function countBelow(list: JobList, rank: number): number {
+  return list.countBefore({ rank, slot: 0, index: 0 });
+}
+
+/** Returns the parts of the list that belong to the index. */
+function spansOf(list: JobList, index: SortedIndex): Span[] {
+  if (index.sort !== 'priority' || index.prioritized === undefined) return [[0, list.size]];
+  const start = countBelow(list, 0);
+  const end = countBelow(list, 1);
+  if (!index.prioritized) return [[start, end]];
   return [
     [0, start],
     [end, list.size],

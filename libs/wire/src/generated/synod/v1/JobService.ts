@@ -14,6 +14,8 @@ import type { CheckFenceRequest as _synod_v1_CheckFenceRequest, CheckFenceReques
 import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResponse__Output as _synod_v1_CheckFenceResponse__Output } from '../../synod/v1/CheckFenceResponse.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from '../../synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from '../../synod/v1/CountJobsResponse.js';
+import type { CountQueuedJobsRequest as _synod_v1_CountQueuedJobsRequest, CountQueuedJobsRequest__Output as _synod_v1_CountQueuedJobsRequest__Output } from '../../synod/v1/CountQueuedJobsRequest.js';
+import type { CountQueuedJobsResponse as _synod_v1_CountQueuedJobsResponse, CountQueuedJobsResponse__Output as _synod_v1_CountQueuedJobsResponse__Output } from '../../synod/v1/CountQueuedJobsResponse.js';
 import type { CountWaitingStepsRequest as _synod_v1_CountWaitingStepsRequest, CountWaitingStepsRequest__Output as _synod_v1_CountWaitingStepsRequest__Output } from '../../synod/v1/CountWaitingStepsRequest.js';
 import type { CountWaitingStepsResponse as _synod_v1_CountWaitingStepsResponse, CountWaitingStepsResponse__Output as _synod_v1_CountWaitingStepsResponse__Output } from '../../synod/v1/CountWaitingStepsResponse.js';
 import type { DeleteJobRequest as _synod_v1_DeleteJobRequest, DeleteJobRequest__Output as _synod_v1_DeleteJobRequest__Output } from '../../synod/v1/DeleteJobRequest.js';
@@ -117,6 +119,15 @@ export interface JobServiceClient extends grpc.Client {
   countJobs(argument: _synod_v1_CountJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
   countJobs(argument: _synod_v1_CountJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
   countJobs(argument: _synod_v1_CountJobsRequest, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  
+  CountQueuedJobs(argument: _synod_v1_CountQueuedJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountQueuedJobsResponse__Output>): grpc.ClientUnaryCall;
+  CountQueuedJobs(argument: _synod_v1_CountQueuedJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountQueuedJobsResponse__Output>): grpc.ClientUnaryCall;
+  CountQueuedJobs(argument: _synod_v1_CountQueuedJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountQueuedJobsResponse__Output>): grpc.ClientUnaryCall;
+  CountQueuedJobs(argument: _synod_v1_CountQueuedJobsRequest, callback: grpc.requestCallback<_synod_v1_CountQueuedJobsResponse__Output>): grpc.ClientUnaryCall;
+  countQueuedJobs(argument: _synod_v1_CountQueuedJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountQueuedJobsResponse__Output>): grpc.ClientUnaryCall;
+  countQueuedJobs(argument: _synod_v1_CountQueuedJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountQueuedJobsResponse__Output>): grpc.ClientUnaryCall;
+  countQueuedJobs(argument: _synod_v1_CountQueuedJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountQueuedJobsResponse__Output>): grpc.ClientUnaryCall;
+  countQueuedJobs(argument: _synod_v1_CountQueuedJobsRequest, callback: grpc.requestCallback<_synod_v1_CountQueuedJobsResponse__Output>): grpc.ClientUnaryCall;
   
   CountWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
   CountWaitingSteps(argument: _synod_v1_CountWaitingStepsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountWaitingStepsResponse__Output>): grpc.ClientUnaryCall;
@@ -337,6 +348,8 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   CountJobs: grpc.handleUnaryCall<_synod_v1_CountJobsRequest__Output, _synod_v1_CountJobsResponse>;
   
+  CountQueuedJobs: grpc.handleUnaryCall<_synod_v1_CountQueuedJobsRequest__Output, _synod_v1_CountQueuedJobsResponse>;
+  
   CountWaitingSteps: grpc.handleUnaryCall<_synod_v1_CountWaitingStepsRequest__Output, _synod_v1_CountWaitingStepsResponse>;
   
   DeleteJob: grpc.handleUnaryCall<_synod_v1_DeleteJobRequest__Output, _synod_v1_DeleteJobResponse>;
@@ -394,6 +407,7 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   ChangeJobs: MethodDefinition<_synod_v1_ChangeJobsRequest, _synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsRequest__Output, _synod_v1_ChangeJobsResponse__Output>
   CheckFence: MethodDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceResponse, _synod_v1_CheckFenceRequest__Output, _synod_v1_CheckFenceResponse__Output>
   CountJobs: MethodDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsResponse, _synod_v1_CountJobsRequest__Output, _synod_v1_CountJobsResponse__Output>
+  CountQueuedJobs: MethodDefinition<_synod_v1_CountQueuedJobsRequest, _synod_v1_CountQueuedJobsResponse, _synod_v1_CountQueuedJobsRequest__Output, _synod_v1_CountQueuedJobsResponse__Output>
   CountWaitingSteps: MethodDefinition<_synod_v1_CountWaitingStepsRequest, _synod_v1_CountWaitingStepsResponse, _synod_v1_CountWaitingStepsRequest__Output, _synod_v1_CountWaitingStepsResponse__Output>
   DeleteJob: MethodDefinition<_synod_v1_DeleteJobRequest, _synod_v1_DeleteJobResponse, _synod_v1_DeleteJobRequest__Output, _synod_v1_DeleteJobResponse__Output>
   DeleteJobs: MethodDefinition<_synod_v1_DeleteJobsRequest, _synod_v1_DeleteJobsResponse, _synod_v1_DeleteJobsRequest__Output, _synod_v1_DeleteJobsResponse__Output>

@@ -15,12 +15,25 @@ export interface NeededSteps {
   readonly names: readonly string[];
 }
 
-/** Reads about the steps of workflows without fetching their jobs. The BullMQ backend uses it for flows. */
-export class StepReads {
+/** The reads that only the BullMQ backend uses. None of them fetches a job. */
+export class BullmqReads {
   constructor(private readonly calls: Calls) {}
 
+  /** Counts a queue's waiting jobs that are due before a time, and its ready jobs with each of up to 1,000 priorities. */
+  countQueued(request: {
+    readonly queue: string;
+    readonly dueBeforeMs?: number;
+    readonly priorities?: number[];
+  }): Promise<{ readonly due: number; readonly ready: readonly number[] }> {
+    return this.search(({ jobs }, once) => callUnary(jobs, 'countQueuedJobs', request, once));
+  }
+
   /** Groups the steps that a step needs by their states. Only the groups of `namedStates` have names. */
-  async needs(jobId: string, step: string, namedStates: readonly StepState[]): Promise<Map<StepState, NeededSteps>> {
+  async stepNeeds(
+    jobId: string,
+    step: string,
+    namedStates: readonly StepState[],
+  ): Promise<Map<StepState, NeededSteps>> {
     const request = { jobId, step, namedStates: namedStates.map((state) => ENUM_NAMES.PartState[state]) };
     const { groups } = await this.calls.withFailover(({ jobs }, once) =>
       callUnary(jobs, 'getStepNeeds', request, once),
@@ -31,13 +44,13 @@ export class StepReads {
   }
 
   /** Counts the steps that wait for other steps. */
-  async countWaiting(filter: WaitingStepsFilter): Promise<number> {
+  async countWaitingSteps(filter: WaitingStepsFilter): Promise<number> {
     const { total } = await this.search(({ jobs }, once) => callUnary(jobs, 'countWaitingSteps', filter, once));
     return Number(total);
   }
 
-  /** Returns the names as jobs, such as `ID.load`, of up to `count` steps that wait for other steps. */
-  async listWaiting(
+  /** Returns the job ids, such as `ID.load`, of up to `count` steps that wait for other steps. */
+  async listWaitingSteps(
     filter: WaitingStepsFilter,
     { oldestFirst, offset, count }: { readonly oldestFirst: boolean; readonly offset: number; readonly count: number },
   ): Promise<string[]> {
@@ -54,7 +67,7 @@ export class StepReads {
     return found.slice(0, count);
   }
 
-  /** A search of very many workflows is slow, and a new try would start it from the beginning. */
+  /** A search of very many jobs is slow, and a new try would start it from the beginning. */
   private search<Answer>(once: Once<Answer>): Promise<Answer> {
     return this.calls.patiently(once, {});
   }
