@@ -1,4 +1,5 @@
 import { earlierApps } from '../harness/earlier.js';
+import { expectBulkCallsToWorkOrRefuse, expectNoFieldToBeIgnored } from './bulk-fields.spec-support.js';
 import { storeBullmqJobs, testBullmqAfterUpgrade } from './bullmq.spec-support.js';
 import { ConfiguredKeys } from './configured-keys.spec-support.js';
 import { IdentifiedWrites } from './identified-writes.spec-support.js';
@@ -19,12 +20,14 @@ const released = earlierApps('bb69ad56a041f63f47447208f77b68f04a9c0da0');
     level: 18,
     beforeUpgrade: async (cluster) => {
       await storeBullmqJobs(cluster, released ?? '');
+      await expectBulkCallsToWorkOrRefuse(cluster);
       keys = await ConfiguredKeys.start(cluster);
       workflow = await RunningNestedWorkflow.start(cluster);
       races = await WaitingRaces.start(cluster, released ?? '');
       writes = await IdentifiedWrites.send(cluster);
     },
-    whileMixed: async () => {
+    whileMixed: async (cluster) => {
+      await expectNoFieldToBeIgnored(cluster, 18);
       await keys.expectHeld();
       await writes.expectRepeatsToChangeNothing();
     },

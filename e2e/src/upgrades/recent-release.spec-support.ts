@@ -27,7 +27,7 @@ interface Release {
   /** Stores more on the released cluster, for tests that the caller declares. */
   readonly beforeUpgrade?: (cluster: LocalCluster) => Promise<void>;
   /** Runs while only one coordinator is upgraded. It has just led, but a busy machine may have caused an election. */
-  readonly whileMixed?: () => Promise<void>;
+  readonly whileMixed?: (cluster: LocalCluster) => Promise<void>;
 }
 
 /** Declares the tests of an upgrade under load from a release, and of its rollback. */

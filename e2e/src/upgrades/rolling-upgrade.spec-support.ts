@@ -18,7 +18,7 @@ export const patient = (text: string): JobSpec => ({ exec: script(text), lostAft
 export async function upgradeUnderLoad(
   cluster: LocalCluster,
   releasedLevel: number,
-  whileMixed?: () => Promise<void>,
+  whileMixed?: (cluster: LocalCluster) => Promise<void>,
 ): Promise<void> {
   const released = cluster.apps;
   const releasedGuard = guardPidOf(cluster, 'w1');
@@ -37,7 +37,7 @@ export async function upgradeUnderLoad(
     return (await cluster.leader()) === first || undefined;
   });
   await expectEqualStatesAfterAWorkflow(cluster, releasedLevel);
-  await whileMixed?.();
+  await whileMixed?.(cluster);
 
   // One pinned member keeps the way back open.
   await restartCoordinator(cluster, second, undefined);

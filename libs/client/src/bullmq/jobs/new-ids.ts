@@ -54,10 +54,10 @@ async function idsWithoutJobs(
 ): Promise<string[]> {
   async function search(range: readonly string[]): Promise<readonly string[]> {
     const uniqueKeys = range.map((id) => keyOf(kind, id));
-    // A count doesn't fail over to another coordinator, but the reads for each id do.
+    // The reads for each id fail over to another coordinator and work with any version, but this count does neither.
     const counts = await client.bulk
       .count({ ...filter, queue, uniqueKeys })
-      .catch(ignoring('unavailable', 'deadlineExceeded'));
+      .catch(ignoring('unavailable', 'deadlineExceeded', 'failedPrecondition'));
     if (!counts || counts.partial) return [];
     if (counts.total === 0) return range;
     if (counts.total * MIN_IDS_PER_JOB > range.length) return [];
