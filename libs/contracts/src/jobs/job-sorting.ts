@@ -23,8 +23,8 @@ const TOKEN = /^(\d{1,10})(?:_(-?\d{1,16})_(\w+))?$/;
 export function readSorting(request: WireListJobsRequest, violations: Violations): Sorting | undefined {
   const sort = jobSorts.fromWire(request.sort);
   if (sort === undefined) {
-    if (request.reverse) violations.add('', 'reverse', 'needs sort: set that, or use oldest_first');
-    if (request.offset) violations.add('', 'offset', 'needs sort: set that, or use page_token');
+    if (request.reverse) violations.add('', 'reverse', 'needs sort: set that too');
+    if (request.offset) violations.add('', 'offset', 'needs sort: set that too');
     return undefined;
   }
   if (request.oldestFirst) violations.add('', 'oldest_first', "can't be combined with sort: use reverse");

@@ -97,6 +97,14 @@ describe.each([
     await expectOrder({ sort: 'JOB_SORT_FINISHED', queue, kept: true, states: ['JOB_STATE_CANCELLED'] }, latestFirst);
   });
 
+  it("doesn't let an offset count the kept jobs whose records the history has dropped", async () => {
+    const jobIds = state.submit(7, { keep: {} });
+    for (const jobId of jobIds) cancel(jobId);
+    retired.splice(0, 3);
+    const request = { sort: 'JOB_SORT_FINISHED', queue, kept: true } as const;
+    await expectOrder({ ...request, states: ['JOB_STATE_CANCELLED'] }, jobIds.slice(3).reverse());
+  });
+
   it("goes on behind a page's last job after that job has left", async () => {
     const jobIds = state.submit(4);
     const first = await page({ ...PRIORITY, queue, pageSize: 2 });
@@ -114,6 +122,13 @@ it('an index is built in slices while jobs change, and a page deep in it reads o
   for (const index of [2_000, 0]) cancel(jobIds.splice(index, 1)[0]);
   const { jobIds: found } = await page({ ...request, pageToken: unfinished.nextPageToken });
   expect([found, recordsRead]).toEqual([jobIds.slice(2_400, 2_420), 20]);
+});
+
+it('a page that runs out of time ends after the record that it is reading', async () => {
+  const jobIds = state.submit(5);
+  const first = await page(PRIORITY, () => recordsRead === 2);
+  const rest = await page({ ...PRIORITY, pageToken: first.nextPageToken });
+  expect([first.jobIds, rest.jobIds]).toEqual([jobIds.slice(0, 2), jobIds.slice(2)]);
 });
 
 it.each<WireListJobsRequestInput>([

@@ -18,6 +18,8 @@ export interface SortedListModules extends ListJobsModules {
 /** How many jobs one step adds to an index, which takes a few milliseconds. */
 export const INDEXED_AT_ONCE = 1_000;
 const SCANNED_AT_ONCE = 500;
+/** Even a small page reads this many places of the order at once, because the filter may reject most of them. */
+const MIN_READ_AT_ONCE = 100;
 
 /** Returns the jobs of a range, or undefined if the index that it needs is still being built. */
 type ReadRange = (range: SortedRange) => Promise<readonly RankedJob[] | undefined>;
@@ -32,14 +34,18 @@ export async function listSorted(
   const index = indexFor(filter, sort);
   const isListed = (job: JobRecord): boolean => matchesFilter(job, filter) && isVisible(job);
   const read = index ? readerOfIndex(modules, index) : await sortMatches(modules, filter, sort, isVisible, isOutOfTime);
-  const skipsByPosition = index === undefined || isAnsweredBy(index, filter);
+  const readAtOnce = Math.max(limit, MIN_READ_AT_ONCE);
+  let skipsByPosition = index === undefined || isAnsweredBy(index, filter);
+  // Descending lists reach the dropped records last, so those shift no positions there.
+  if (skipsByPosition && index?.sort === 'finished' && !descending && cursor.skip > 0)
+    skipsByPosition = await hasOldestRecord(modules, read);
 
   const jobs: JobRecord[] = [];
   let bytes = 0;
   let { after, skip } = cursor;
   const cutPage = (): JobsPage => ({ jobs, nextPageToken: sortedTokenToWire({ after, skip }) });
   do {
-    const ranked = await read({ descending, after, skip: skipsByPosition ? skip : 0, limit });
+    const ranked = await read({ descending, after, skip: skipsByPosition ? skip : 0, limit: readAtOnce });
     if (ranked === undefined) continue;
     if (skipsByPosition) skip = 0;
     for (const place of ranked) {
@@ -57,9 +63,9 @@ export async function listSorted(
         hasRoom = (await countLoaded?.(estimateBytes(shown))) ?? true;
       }
       after = place;
-      if (jobs.length === limit || !hasRoom) return cutPage();
+      if (jobs.length === limit || !hasRoom || isOutOfTime()) return cutPage();
     }
-    if (ranked.length < limit) return { jobs, nextPageToken: '' };
+    if (ranked.length < readAtOnce) return { jobs, nextPageToken: '' };
   } while (!isOutOfTime());
   return cutPage();
 }
@@ -84,6 +90,12 @@ function isAnsweredBy(index: SortedIndex, filter: JobFilter): boolean {
     indexedStates.every((state) => states.includes(state)) &&
     Object.entries(conditions).every(([name, value]) => name === indexed || value === undefined)
   );
+}
+
+/** A history that is full, or has an age limit, drops the oldest records while the index of kept jobs still has them. */
+async function hasOldestRecord({ findJob }: SortedListModules, read: ReadRange): Promise<boolean> {
+  const [oldest] = (await read({ descending: false, after: undefined, skip: 0, limit: 1 })) ?? [];
+  return oldest === undefined || (await findJob(oldest.jobId)) !== undefined;
 }
 
 function readerOfIndex({ view, history }: SortedListModules, index: SortedIndex): ReadRange {
