@@ -239,6 +239,24 @@ describeWithChromium('names, counts and alerts in the console (1 coordinator)', 
     await cluster.client.bulk.cancel({ jobIds });
   });
 
+  it('choosing an order applies the filters that were typed, and shows what the list is sorted by', async () => {
+    const submit = async (queue: string, hours: number) =>
+      (await cluster.client.submit({ ...FOREVER, queue, delayMs: hours * 3_600_000 })).jobId;
+    const jobIds = [await submit('sorted', 2), await submit('sorted', 5), await submit('unsorted', 1)];
+    await page.goto(`${base}/jobs?states=failed`);
+    await press(page, 'Filters');
+    await fill(page, { Queue: 'sorted' });
+    await page.getByLabel('Sort by').selectOption('Due');
+    await see(page.getByRole('table').getByRole('columnheader'), 'Due');
+    expect(
+      await page
+        .getByRole('table')
+        .getByText(/^j[0-9a-z]{16}$/)
+        .allTextContents(),
+    ).toEqual(jobIds.slice(0, 2));
+    await cluster.client.bulk.cancel({ jobIds });
+  });
+
   it('of a large backlog, the total is exact and a filtered count is a lower bound', async () => {
     const jobs = Array.from({ length: 1_000 }, () => ({ ...FOREVER, queue: 'later', delayMs: 3_600_000 }));
     for (let batch = 0; batch < 21; batch += 1) await cluster.client.submitMany(jobs);

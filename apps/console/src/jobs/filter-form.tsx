@@ -7,7 +7,7 @@ import { navigate, parameter } from '../shell/router.js';
 import { spaced } from '../text/format.js';
 import { timeField } from '../text/times.js';
 import { isoOf, type JobFilter } from './job-filter.js';
-import { SortSelect } from './job-sort.js';
+import { SORT_NAMES } from './job-sort.js';
 import { useStateCounts } from './state-counts.js';
 
 const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'];
@@ -29,7 +29,7 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
   );
   const [isOpen, setOpen] = useState(false);
   useLayoutEffect(() => setValues(given), [JSON.stringify(given)]);
-  const apply = (changes: Partial<JobFilter> = {}) => {
+  const apply = (changes: Partial<JobFilter & { sort: string }> = {}) => {
     const labels = values.labels.split(',').map((label) => label.trim());
     const times = { since: isoOf(values.since), until: isoOf(values.until) };
     // An order has its own states, and can't list outdated runs.
@@ -59,7 +59,12 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
           <Field label="Submitted since" type="datetime-local" {...bind('since')} />
           <Field label="Submitted before" type="datetime-local" {...bind('until')} />
           <Select label="Workflows and arrays" options={PARENT_FORMS} {...bind('childJobs')} />
-          <SortSelect sort={parameter('sort')} />
+          <Select
+            label="Sort by"
+            options={SORT_NAMES}
+            value={parameter('sort')}
+            set={(sort) => apply({ sort, states: [], outdated: '' })}
+          />
         </div>
       )}
       <div class="row" role="group" aria-label="States">

@@ -1,5 +1,6 @@
-import { Select } from '../components/fields.js';
-import { here, navigate } from '../shell/router.js';
+import type { Job } from '../api/types.js';
+import { Ago } from '../components/marks.js';
+import type { Column } from '../components/table.js';
 
 /** The title of the list for each value of the parameter `sort`. */
 export const SORT_TITLES: Readonly<Record<string, string>> = {
@@ -9,10 +10,11 @@ export const SORT_TITLES: Readonly<Record<string, string>> = {
   priority: 'Ready jobs, highest priority first',
 };
 
-const SORT_NAMES = { '': 'Submitted', finished: 'Finished', due: 'Due', priority: 'Priority' };
+export const SORT_NAMES = { '': 'Submitted', finished: 'Finished', due: 'Due', priority: 'Priority' };
 
-/** Each order selects its own states, and has its own pages. */
-export function SortSelect({ sort }: { sort: string }) {
-  const set = (chosen: string) => navigate(here({ sort: chosen, states: [], outdated: '', pageToken: '' }));
-  return <Select label="Sort by" options={SORT_NAMES} value={sort} set={set} />;
-}
+/** The column that shows what a list is sorted by. */
+export const SORT_COLUMNS: Readonly<Record<string, Column<Job>>> = {
+  finished: { title: 'Finished', cell: ({ finishedAtMs }) => finishedAtMs && <Ago timeMs={finishedAtMs} /> },
+  due: { title: 'Due', cell: ({ waitsUntilMs }) => waitsUntilMs && <Ago timeMs={waitsUntilMs} /> },
+  priority: { title: 'Priority', variant: 'number', cell: ({ spec }) => String(spec?.priority ?? 0) },
+};

@@ -16,6 +16,7 @@ import { allowedFailuresOf, outdatedOf, taskOf } from '../text/jobs.js';
 import { dayOf, shortClockOf, timeOf } from '../text/times.js';
 import { counted, number } from '../text/format.js';
 import { childNoun } from '../workflow/definition-steps.js';
+import { SORT_COLUMNS } from './job-sort.js';
 
 const KEY: Column<Job> = {
   title: 'Key',
@@ -25,6 +26,12 @@ const KEY: Column<Job> = {
         {spec.limitKey}
       </a>
     ),
+};
+
+const SUBMITTED: Column<Job> = {
+  title: 'Submitted',
+  variant: 'bare',
+  cell: ({ submittedAtMs }) => <Ago timeMs={submittedAtMs} />,
 };
 
 const COLUMNS: readonly Column<Job>[] = [
@@ -42,7 +49,7 @@ const COLUMNS: readonly Column<Job>[] = [
       ),
   },
   { title: 'Worker', variant: 'extra', cell: ({ attempts }) => <span class="name">{attempts.at(-1)?.workerId}</span> },
-  { title: 'Submitted', variant: 'bare', cell: ({ submittedAtMs }) => <Ago timeMs={submittedAtMs} /> },
+  SUBMITTED,
   {
     title: 'Took',
     variant: 'number',
@@ -62,10 +69,11 @@ const COLUMNS: readonly Column<Job>[] = [
 interface Props {
   readonly jobs: readonly Job[];
   readonly empty: string;
+  readonly sort?: string;
   readonly selection?: { readonly ids: readonly string[]; readonly toggle: (jobId: string) => void } | undefined;
 }
 
-export function JobTable({ jobs, empty, selection }: Props) {
+export function JobTable({ jobs, empty, sort = '', selection }: Props) {
   const cell = (job: Job) => (
     <div class="job-name">
       {selection && (
@@ -86,13 +94,17 @@ export function JobTable({ jobs, empty, selection }: Props) {
     </div>
   );
   const hasKeys = jobs.some(({ spec }) => spec?.limitKey);
+  const sortColumn = SORT_COLUMNS[sort] ?? SUBMITTED;
+  const columns = COLUMNS.filter((column) => column !== KEY || hasKeys).map((column) =>
+    column === SUBMITTED ? sortColumn : column,
+  );
   return (
     <Table
       label="Jobs"
       rows={jobs}
       keyOf={({ jobId }) => jobId}
       empty={empty}
-      columns={[{ title: 'Job', variant: 'lead wide', cell }, ...COLUMNS.filter((column) => column !== KEY || hasKeys)]}
+      columns={[{ title: 'Job', variant: 'lead wide', cell }, ...columns]}
     />
   );
 }

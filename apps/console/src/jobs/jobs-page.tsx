@@ -77,6 +77,7 @@ function Found({ filter, sort, pageToken }: { filter: JobFilter; sort: string; p
           <>
             <JobTable
               jobs={jobs}
+              sort={sort}
               empty={nextPageToken ? `None so far. ${sort ? 'Further' : 'Older'} jobs may match.` : 'No job matches.'}
               selection={verbs.length > 0 ? { ids, toggle } : undefined}
             />
