@@ -12,6 +12,7 @@ import { checkMergedHandlers } from './merged-handlers.js';
 import { checkMessages } from './messages.js';
 import { checkNewestWins } from './newest-wins.js';
 import { checkRaces } from './races.js';
+import { checkSortedJobs } from './sorted-jobs.js';
 import { checkSuccessors } from './successors.js';
 
 /** An entry that both replicas have just applied. */
@@ -42,6 +43,7 @@ const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [
   checkBackfills,
   checkMissedRuns,
   checkSuccessors,
+  checkSortedJobs,
 ];
 
 export function checkEntry(entry: CheckedEntry): void {
