@@ -1,5 +1,6 @@
 import { USED_DAYS_MUST_REACH, USED_DAYS_RARE_SITUATIONS } from '../used-days/rules.js';
 import { DeclaredFields } from './coverage/declared-fields.js';
+import { PREFETCH_SITUATIONS } from './coverage/prefetch-situations.js';
 import { RACE_SITUATIONS } from './coverage/race-situations.js';
 import type { LogReport } from './log-runner.js';
 import type { Failure } from './shrink.js';
@@ -21,10 +22,11 @@ export class Campaign {
   readonly pairs = new Set<string>();
   /** How many logs have reached each of the situations that the checks count. */
   readonly situations = new Map(
-    [...Object.keys({ ...USED_DAYS_MUST_REACH, ...USED_DAYS_RARE_SITUATIONS }), ...RACE_SITUATIONS].map((name) => [
-      name,
-      0,
-    ]),
+    [
+      ...Object.keys({ ...USED_DAYS_MUST_REACH, ...USED_DAYS_RARE_SITUATIONS }),
+      ...RACE_SITUATIONS,
+      ...PREFETCH_SITUATIONS,
+    ].map((name) => [name, 0]),
   );
   /** The faults, by their kind. */
   readonly findings = new Map<string, Finding>();

@@ -8,6 +8,7 @@ import { Campaign } from './campaign.js';
 import type { Finding } from './campaign.js';
 import { isRare } from './coverage/exempt-fields.js';
 import { PAIR_COUNT } from './coverage/feature-pairs.js';
+import { PREFETCH_SITUATIONS } from './coverage/prefetch-situations.js';
 import { RACE_SITUATIONS } from './coverage/race-situations.js';
 import type { LogReport } from './log-runner.js';
 import { loadRelease } from './release.js';
@@ -71,7 +72,7 @@ async function fuzz(options: FuzzerArguments): Promise<number> {
 
 /** Returns the fields and situations that a campaign must reach, and has not reached yet. */
 function gapsOf({ missingFields, situations }: Campaign): readonly string[] {
-  const missingSituations = [...Object.keys(USED_DAYS_MUST_REACH), ...RACE_SITUATIONS].filter(
+  const missingSituations = [...Object.keys(USED_DAYS_MUST_REACH), ...RACE_SITUATIONS, ...PREFETCH_SITUATIONS].filter(
     (name) => situations.get(name) === 0,
   );
   return [...missingFields.filter((path) => !isRare(path)), ...missingSituations];

@@ -26,6 +26,7 @@ import { handlerJobChanges } from '../checks/job-changes.js';
 import { NamedLimitsModel } from '../checks/named-limits.js';
 import { ReservedKeysModel } from '../checks/reserved-keys.js';
 import { WritesModel } from '../checks/writes.js';
+import { prefetchSituationsOf } from '../coverage/prefetch-situations.js';
 import { raceSituationsOf } from '../coverage/race-situations.js';
 import { loadRelease } from '../release.js';
 import type { Step } from '../script.js';
@@ -280,7 +281,8 @@ export class Cluster {
     });
     if (this.check !== undefined) this.valueObjects.check(applied, machine);
     this.usedDays.learn({ ...applied, envelopes: commands, view: machine });
-    for (const situation of handlerJobs.flatMap(raceSituationsOf)) this.setup.onReached?.(situation);
+    const situations = handlerJobs.flatMap((change) => [...raceSituationsOf(change), ...prefetchSituationsOf(change)]);
+    for (const situation of situations) this.setup.onReached?.(situation);
     this.setup.onApplied?.(commands, applied, this);
     return applied;
   }
