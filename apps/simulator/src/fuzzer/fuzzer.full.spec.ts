@@ -36,6 +36,7 @@ it.each([
   ['namedLimits', 2],
   ['pastTimes', 1],
   ['pastTimes', 2],
+  ['prefetching', 1],
   ['uniqueKeys', 1],
 ] as const)('the log about %s with the seed %i has no fault', async (subject, seed) => {
   const { fault } = await runRandomLog(seed, { subject, hasPipelines: false, isCrowded: false });

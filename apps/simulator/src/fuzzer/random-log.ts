@@ -50,7 +50,7 @@ const FACTORS_BESIDE_PIPELINES: Readonly<Record<string, number>> = {
   fireSchedules: 0.5,
 };
 
-type Subject = 'approvals' | 'namedLimits' | 'pastTimes' | 'uniqueKeys';
+type Subject = 'approvals' | 'namedLimits' | 'pastTimes' | 'prefetching' | 'uniqueKeys';
 
 /** The only actions of a log about one subject, with their weights. */
 const WEIGHTS_BY_SUBJECT: Readonly<Record<Subject, Readonly<Record<string, number>>>> = {
@@ -86,6 +86,22 @@ const WEIGHTS_BY_SUBJECT: Readonly<Record<Subject, Readonly<Record<string, numbe
     setFeatureLevel: 2,
     resendCommand: 1,
     restartTwin: 2,
+  },
+  prefetching: {
+    prefetchJobs: 10,
+    giveBack: 8,
+    writeBeforeStart: 2,
+    cancelParentOfPrefetchedJob: 3,
+    pauseShortQueue: 0.5,
+    reportAttempts: 6,
+    loseAttempts: 1,
+    cancelJob: 1,
+    changeJob: 1,
+    retryJob: 2,
+    advanceTime: 3,
+    setFeatureLevel: 1,
+    resendCommand: 1,
+    restartTwin: 1,
   },
   uniqueKeys: {
     submitOrder: 10,
