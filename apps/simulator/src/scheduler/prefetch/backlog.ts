@@ -12,8 +12,11 @@ export const CLEAN_UP_STEP = 'clean-up';
 
 type Steps = NonNullable<NonNullable<WireJobSpecInput['workflow']>['steps']>;
 
-export function batch(random: SeededRandom): WireJobSpecInput[] {
-  if (random.chance(0.3)) return [openWorkflow(random), restrictedWorkflow(random)];
+/** Before a fault, no workflow has steps that fail or can't be prefetched, because those would empty the workers. */
+export function batch(random: SeededRandom, isBeforeFault: boolean): WireJobSpecInput[] {
+  if (random.chance(isBeforeFault ? 0.5 : 0.3)) {
+    return isBeforeFault ? [workflow(members(random, BATCH_SIZE))] : [openWorkflow(random), restrictedWorkflow(random)];
+  }
   if (random.chance(0.2)) return [{ ...command(random, 3, 8), array: { size: BATCH_SIZE } }];
   const specs = Array.from({ length: BATCH_SIZE }, (): WireJobSpecInput => {
     const key = { uniqueKey: `key-${random.nextUint32()}`, onDuplicate: 'DUPLICATE_POLICY_DROP' } as const;
@@ -32,7 +35,7 @@ export function batch(random: SeededRandom): WireJobSpecInput[] {
   return [...specs, { ...command(random), ...special }];
 }
 
-/** Returns a workflow whose steps may be prefetched. Its last member fails, so that it ends no streak before the others. */
+/** Returns a workflow whose steps may be prefetched. A failure stops prefetching, so only its last member may fail. */
 function openWorkflow(random: SeededRandom): WireJobSpecInput {
   const failing = { ...command(random, 10, 30, 1), retry: { maxAttempts: 2, initialMs: 10 } };
   const steps = members(random, BATCH_SIZE);
@@ -67,7 +70,10 @@ function restrictedWorkflow(random: SeededRandom): WireJobSpecInput {
 }
 
 function members(random: SeededRandom, count: number) {
-  return Array.from({ length: count }, (_, index) => ({ name: `member-${index}`, job: command(random) }));
+  return Array.from({ length: count }, (_, index) => ({
+    name: `member-${index}`,
+    job: { ...command(random), limitKey: random.pick(KEYS) },
+  }));
 }
 
 function nested(inner: WireJobSpecInput): WireJobSpecInput {

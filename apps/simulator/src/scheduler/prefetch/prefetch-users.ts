@@ -119,9 +119,13 @@ export class PrefetchUsers {
     await clients.untilFinished(this.jobIds);
   }
 
+  private get isBeforeFault(): boolean {
+    return this.faults.some(({ atMs }) => atMs > this.nowMs && atMs < this.nowMs + CALM_MS);
+  }
+
   private async keepBacklog({ submitJobs, random, wait, isStopped }: Scene): Promise<void> {
     while (!isStopped()) {
-      if ((this.view?.readyCount() ?? Infinity) < BATCH_SIZE) void submitJobs(batch(random));
+      if ((this.view?.readyCount() ?? Infinity) < BATCH_SIZE) void submitJobs(batch(random, this.isBeforeFault));
       await wait(4 * POLL_MS);
     }
   }
@@ -144,8 +148,7 @@ export class PrefetchUsers {
     while (!isStopped()) {
       await wait(POLL_MS);
       const targets = this.view ? recallableAttempts(this.view).filter(({ job }) => job.state === 'assigned') : [];
-      const isCalm = this.faults.some(({ atMs }) => atMs > this.nowMs && atMs < this.nowMs + CALM_MS);
-      if (targets.length === 0 || isCalm) continue;
+      if (targets.length === 0 || this.isBeforeFault) continue;
       const action = ACTIONS[turn % ACTIONS.length] as Action;
       turn += 1;
       const steps = targets.filter(({ job }) => job.part?.step !== undefined);
