@@ -109,8 +109,8 @@ const OPTIONS = defineOptions({
       unit: 'processes',
     }),
     minutes: option.integer({
-      summary: 'soak: how long the work runs; with less than 40, some stores still fill in the second half',
-      default: 60,
+      summary: 'soak: how long the work runs; with less than 120, some stores still fill in the second half',
+      default: 120,
       min: 1,
       max: 10_080,
       unit: 'minutes',

@@ -1,23 +1,32 @@
 import { brokenBounds } from '../report.js';
 import { growthRows, withClusterCpu } from './growth.js';
+import type { Metric } from './growth.js';
 
-/** The complaints about a run of 12 ms in which a heap had these sizes, one each millisecond. */
-function complaints(heapsMib: readonly number[]): string[] {
-  const samples = heapsMib.map((value, index) => ({ atMs: index + 1, process: 'c1', metric: 'heap' as const, value }));
-  return brokenBounds(growthRows(samples, 12));
+const TEN_MINUTES_MS = 600_000;
+
+/** The complaints about a run of two hours in which a metric had these values, one every ten minutes. */
+function complaints(metric: Metric, values: readonly number[]): string[] {
+  const samples = values.map((value, index) => ({ atMs: (index + 1) * TEN_MINUTES_MS, process: 'c1', metric, value }));
+  return brokenBounds(growthRows(samples, 12 * TEN_MINUTES_MS));
 }
 
 describe('the verdict of a soak', () => {
-  it('accepts growth in the first half, a single spike, and a rise within the noise', () => {
-    expect(complaints([10, 20, 30, 40, 50, 50, 50, 50, 50, 51, 90, 51])).toEqual([]);
+  it.each(['heap', 'memory'] as const)('accepts a %s that grows in the first half and spikes once', (metric) => {
+    expect(complaints(metric, [10, 20, 30, 40, 50, 50, 50, 50.1, 50.1, 50.2, 90, 50.3])).toEqual([]);
   });
 
-  it('names the process whose heap keeps growing', () => {
-    expect(complaints([50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61])).toEqual([expect.stringContaining('c1, heap')]);
+  it('names the process whose heap rises by more than 1 MiB an hour, however large the heap is', () => {
+    const heapsMib = Array.from({ length: 12 }, (_, index) => 200 + index * 0.2);
+    expect(complaints('heap', heapsMib)).toEqual([expect.stringContaining('c1, heap is 1.2')]);
   });
 
-  it('fails a run whose last quarter has no samples', () => {
-    expect(complaints([50, 50, 50, 50, 50, 50, 50, 50, 50])).toHaveLength(1);
+  it('names the process whose memory rises by more than the noise', () => {
+    const sizesMib = [50, 50, 50, 50, 50, 50, 50, 52, 54, 56, 58, 60];
+    expect(complaints('memory', sizesMib)).toEqual([expect.stringContaining('c1, memory')]);
+  });
+
+  it.each(['heap', 'memory'] as const)('fails a run whose last quarter has no samples of the %s', (metric) => {
+    expect(complaints(metric, [50, 50, 50, 50, 50, 50, 50, 50, 50])).toHaveLength(1);
   });
 });
 

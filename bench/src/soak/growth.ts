@@ -1,9 +1,15 @@
-import { quantile } from '../report.js';
+import { median, quantile } from '../report.js';
 import type { Row } from '../report.js';
 
-/** The sampled metrics. A metric may rise by `noise` units, or by `noiseShare` of its earlier value if that is more. */
+const HOUR_MS = 3_600_000;
+const MAX_HEAP_MIB_PER_HOUR = 1;
+
+/**
+ * The sampled metrics. The heap is judged by its slope. Any other metric may rise by `noise` units, or by `noiseShare`
+ * of its earlier value if that is more.
+ */
 export const METRICS = {
-  heap: { unit: 'MiB', noise: 1, noiseShare: 0.03 },
+  heap: { unit: 'MiB' },
   memory: { unit: 'MiB', noise: 4, noiseShare: 0.1 },
   handles: { unit: 'open', noise: 10, noiseShare: 0 },
   threads: { unit: 'alive', noise: 2, noiseShare: 0 },
@@ -31,25 +37,47 @@ export function withClusterCpu(samples: readonly Sample[], coordinators: readonl
   return [...sums.values(), ...samples.filter((sample) => !isCoordinatorCpu(sample))];
 }
 
-/**
- * Returns a row for each process and metric: the last quarter's level, bounded by the third's plus the noise. A level is
- * the lower quartile of the samples, because a leak raises all of them and a busy moment only some.
- */
+/** Returns a row for each process and metric, with the bound that its growth must keep. */
 export function growthRows(samples: readonly Sample[], durationMs: number): Row[] {
   const series = new Map(samples.map((sample) => [`${sample.process}, ${sample.metric}`, sample]));
   return [...series].map(([name, { process, metric }]) => {
-    const levelOfQuarter = (quarter: number): number => {
-      const values = samples
+    const ofQuarter = (quarter: number) =>
+      samples
         .filter((it) => it.process === process && it.metric === metric)
-        .filter(({ atMs }) => Math.ceil((4 * atMs) / durationMs) === quarter)
-        .map(({ value }) => value);
-      // A quarter without samples must fail the comparison.
-      return values.length === 0 ? NaN : quantile(values, 0.25);
-    };
-    const { unit, noise, noiseShare } = METRICS[metric];
-    const third = levelOfQuarter(3);
-    const atMost = Number((third + Math.max(noise, third * noiseShare)).toFixed(1));
-    const note = `third quarter ${third.toFixed(1)}, noise up to ${atMost}`;
-    return { scenario: 'soak', metric: name, value: levelOfQuarter(4), unit, atMost, note };
+        .filter(({ atMs }) => Math.ceil((4 * atMs) / durationMs) === quarter);
+    const [third, last] = [ofQuarter(3), ofQuarter(4)];
+    const verdict = metric === 'heap' ? heapSlope(third, last) : levelAgainstNoise(third, last, METRICS[metric]);
+    // A quarter without samples must fail the run.
+    const value = third.length === 0 || last.length === 0 ? NaN : verdict.value;
+    return { scenario: 'soak', metric: name, ...verdict, value };
   });
+}
+
+type Verdict = Pick<Row, 'value' | 'unit' | 'atMost' | 'note'>;
+
+/** Takes the median of the slopes between all pairs of samples (the Theil–Sen estimator), which spikes hardly move. */
+function heapSlope(third: readonly Sample[], last: readonly Sample[]): Verdict {
+  const samples = [...third, ...last];
+  const slopes = samples.flatMap((earlier, index) =>
+    samples.slice(index + 1).map((later) => (later.value - earlier.value) / (later.atMs - earlier.atMs)),
+  );
+  const note = `third quarter ${levelOf(third).toFixed(1)} MiB, last quarter ${levelOf(last).toFixed(1)} MiB`;
+  return { value: median(slopes) * HOUR_MS, unit: 'MiB an hour', atMost: MAX_HEAP_MIB_PER_HOUR, note };
+}
+
+/** Bounds the last quarter's level by the third's plus the noise. */
+function levelAgainstNoise(
+  third: readonly Sample[],
+  last: readonly Sample[],
+  { unit, noise, noiseShare }: (typeof METRICS)[Exclude<Metric, 'heap'>],
+): Verdict {
+  const before = levelOf(third);
+  const atMost = Number((before + Math.max(noise, before * noiseShare)).toFixed(1));
+  return { value: levelOf(last), unit, atMost, note: `third quarter ${before.toFixed(1)}, noise up to ${atMost}` };
+}
+
+/** Returns the lower quartile, because a leak raises all samples and a busy moment only some. */
+function levelOf(samples: readonly Sample[]): number {
+  const values = samples.map(({ value }) => value);
+  return quantile(values, 0.25);
 }

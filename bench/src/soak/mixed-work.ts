@@ -85,6 +85,14 @@ export async function cancelNewJobs(client: SynodClient, count: number): Promise
   await Promise.all(jobIds.map((jobId) => client.cancel(jobId)));
 }
 
+/** Submits jobs that each have a queue of their own, and cancels them together before they are due. */
+export async function cancelJobsOfNewQueues(client: SynodClient, count: number): Promise<void> {
+  const queues = Array.from({ length: count }, () => randomUUID());
+  const specs = queues.map((queue) => ({ ...echo.job(''), queue, delayMs: LONG_DELAY_MS }));
+  const jobIds = await client.submitMany(specs, shortLivedKey());
+  await client.bulk.cancel({ jobIds });
+}
+
 /** The keys that the library generates are kept for an hour, so their number would grow throughout the run. */
 function shortLivedKey() {
   return { idempotencyKey: randomUUID(), idempotencyKeyLifetimeMs: RETENTION_MS };

@@ -18,9 +18,11 @@ import { fillStores } from './warm-up.js';
 import { WatchedProcess } from './watched-process.js';
 
 /** A prime, so that the samples don't always meet the periodic work in the same phase. */
-const SAMPLES = 53;
+const SAMPLES = 211;
 /** V8 would otherwise double its young generation now and then, which looks like a leak. */
-const HEAP_PROBE = `--max-semi-space-size=4 --require "${join(__dirname, 'heap-probe.cjs')}"`;
+const FIXED_YOUNG_GENERATION = '--max-semi-space-size=4';
+const PRELOADS = ['heap-probe.cjs', 'eager-compiler.cjs'].map((file) => `--require "${join(__dirname, file)}"`);
+const NODE_OPTIONS = [FIXED_YOUNG_GENERATION, ...PRELOADS].join(' ');
 /** A coordinator keeps events in proportion to its heap. With this heap, it has all it keeps after about 15 minutes. */
 const SMALL_HEAP = '--max-old-space-size=256';
 const COORDINATORS = ['c1', 'c2', 'c3'];
@@ -28,7 +30,7 @@ const LEADER_CHECK_INTERVAL_MS = 30_000;
 const KILL_INTERVAL_MS = 60_000;
 const KILLED_WORKER_LIFE_MS = 15_000;
 
-/** Runs mixed work at a steady rate, and checks that nothing grows between the third and the last quarter. */
+/** Runs mixed work at a steady rate, and checks that nothing grows in the second half of the run. */
 export function measureSoak({ minutes }: { readonly minutes: number }): Promise<Row[]> {
   const python = installSynod(ROOT);
   const durationMs = minutes * 60_000;
@@ -61,7 +63,7 @@ export function measureSoak({ minutes }: { readonly minutes: number }): Promise<
 async function createCluster(): Promise<LocalCluster> {
   const withProbe = (id: string, nodeOptions = ''): string[] => [
     'env',
-    `NODE_OPTIONS=${HEAP_PROBE} ${nodeOptions}`,
+    `NODE_OPTIONS=${NODE_OPTIONS} ${nodeOptions}`,
     `SYNOD_BENCH_HEAP_FILE=${heapFileOf(id, cluster.directory)}`,
   ];
   const cluster = await LocalCluster.create({
@@ -80,7 +82,7 @@ async function startWork(cluster: LocalCluster, python: string, keep: Keep): Pro
   const { addresses, directory } = cluster;
   const startApplication = async (name: string, method: keyof Application) => {
     const heapFile = heapFileOf(name, directory);
-    const env = { NODE_OPTIONS: HEAP_PROBE, SYNOD_BENCH_HEAP_FILE: heapFile };
+    const env = { NODE_OPTIONS, SYNOD_BENCH_HEAP_FILE: heapFile };
     const child = keep(new WorkloadProcess<Application>('soak-application', name, { addresses, packages: ROOT }, env));
     await child.call(method);
     // Other load on the machine moves the fastest tenth far less than the median.

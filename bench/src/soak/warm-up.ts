@@ -4,17 +4,20 @@ import type { LocalCluster } from '@synod/e2e';
 import { DEFAULT_JOBS_OPTIONS } from '@synod/jobs';
 import { Api } from '../holds/api.js';
 import { BareWorker } from '../holds/bare-worker.js';
-import { cancelNewJobs } from './mixed-work.js';
+import { cancelJobsOfNewQueues, cancelNewJobs } from './mixed-work.js';
 import { repeat } from './repeat.js';
 
 const BATCH_SIZE = 100;
 const BATCH_LIMIT_MS = 30_000;
 /** Each cancellation is a remembered write. So many also fill the audit log, the cache of specs and the limit keys' counters. */
 const CANCELLED_JOBS = DEFAULT_JOBS_OPTIONS.maxWrites;
+/** The most records of statistics that a coordinator keeps. A queue gets one for each minute in which a job of it ends. */
+const STATISTICS_RECORDS = 50_000;
 
 /** Fills the coordinators' stores that the soak's work would take hours to fill, and whose bounds no setting lowers. */
 export async function fillStores(cluster: LocalCluster): Promise<void> {
   await inBatches(DEFAULT_JOBS_OPTIONS.maxOfflineWorkers, () => visitAsWorkers(cluster));
+  await inBatches(STATISTICS_RECORDS, () => cancelJobsOfNewQueues(cluster.client, BATCH_SIZE));
   await inBatches(CANCELLED_JOBS, () => cancelNewJobs(cluster.client, BATCH_SIZE));
 }
 
