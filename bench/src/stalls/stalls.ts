@@ -4,8 +4,8 @@ import { withResources } from '../peers/resources.js';
 import type { Row } from '../report.js';
 import { measureBulkDeletion } from './bulk-deletion.js';
 import { measureDueJobs } from './due-jobs.js';
-import { measureFlowCounts } from './flow-counts.js';
 import { measureLimitKeys } from './limit-keys.js';
+import { measureListsAndCounts } from './lists-and-counts.js';
 import { measureNamedLimit } from './named-limit.js';
 import { measureFailedItems, measureResumedItems, measureSkippedItems, measureWaitingItems } from './nested-items.js';
 import { measurePriorityChange } from './priority-change.js';
@@ -61,7 +61,7 @@ const CASES = {
   'lose-callers': { ...CALLERS, measure: workerLoss('calls', 'ready') },
   'fail-callers': { ...CALLERS, measure: workerLoss('calls', 'failed') },
   'due-jobs': { size: 300_000, unit: 'jobs', measure: measureDueJobs },
-  'flow-counts': { ...BACKLOG, measure: measureFlowCounts },
+  'lists-and-counts': { ...BACKLOG, measure: measureListsAndCounts },
   'one-key': { ...BACKLOG, measure: limitKeys(1, 2) },
   'wide-keys': { ...BACKLOG, measure: limitKeys(100, 10_000) },
   'many-keys': { ...BACKLOG, measure: limitKeys(100_000, 2) },
