@@ -7,7 +7,6 @@ from datetime import timedelta
 from typing import Any
 
 from synod import errors
-from synod._old_cluster import UPGRADE_ADVICE
 from synod.client._foreign_response import error_of_foreign_response
 from synod.client._http import Response
 from synod.client._schema import FIELDS
@@ -60,7 +59,10 @@ def error_of_problem(problem: Mapping[str, Any]) -> errors.SynodError:
     """Convert a coordinator's RFC 9457 problem. Invalid fields get their Python names."""
     if problem["code"] == "PATH_UNKNOWN":
         # A `NotFoundError` would be taken for an unknown job, schedule or key.
-        message = f"{UPGRADE_ADVICE}, or check the client's URL ({problem['detail']})"
+        message = (
+            "the cluster is too old for this call: upgrade its coordinators to this library's version, "
+            f"or check the client's URL ({problem['detail']})"
+        )
         return errors.ConflictError(message, reason="FEATURE_LEVEL_TOO_LOW")
     violations = [_violation_of(item) for item in problem.get("violations", ())]
     retry_after_ms = problem.get("retryAfterMs")
