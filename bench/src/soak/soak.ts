@@ -21,7 +21,7 @@ import { WatchedProcess } from './watched-process.js';
 const SAMPLES = 211;
 /** V8 would otherwise double its young generation now and then, which looks like a leak. */
 const FIXED_YOUNG_GENERATION = '--max-semi-space-size=4';
-const PRELOADS = ['heap-probe.cjs', 'eager-compiler.cjs'].map((file) => `--require "${join(__dirname, file)}"`);
+const PRELOADS = ['heap-probe.cjs', 'no-optimizer.cjs'].map((file) => `--require "${join(__dirname, file)}"`);
 const NODE_OPTIONS = [FIXED_YOUNG_GENERATION, ...PRELOADS].join(' ');
 /** A coordinator keeps events in proportion to its heap. With this heap, it has all it keeps after about 15 minutes. */
 const SMALL_HEAP = '--max-old-space-size=256';
