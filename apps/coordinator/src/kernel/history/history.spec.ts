@@ -359,9 +359,11 @@ describe('list of jobs', () => {
       next: undefined,
     });
     const view = { findJobs, job: () => undefined };
-    const query = { ...everything, filter: { states: ['running' as const], queue: '' } };
-    const listed = await pages({ view, history }, query);
-    expect(listed).toEqual([[], [old.jobId]]);
+    const pagesIn = (...states: JobRecord['state'][]) =>
+      pages({ view, history }, { ...everything, filter: { states, queue: '' } });
+    expect(await pagesIn('running', 'failed')).toEqual([[], [old.jobId]]);
+    // No retired job can match this filter, so none is scanned.
+    expect(await pagesIn('running')).toEqual([[old.jobId]]);
   });
 
   it('a job that runs again is not listed with its earlier result', async () => {
