@@ -45,7 +45,8 @@ export function growthRows(samples: readonly Sample[], durationMs: number): Row[
       samples
         .filter((it) => it.process === process && it.metric === metric)
         .filter(({ atMs }) => Math.ceil((4 * atMs) / durationMs) === quarter);
-    const [third, last] = [ofQuarter(3), ofQuarter(4)];
+    const third = ofQuarter(3);
+    const last = ofQuarter(4);
     const verdict = metric === 'heap' ? heapSlope(third, last) : levelAgainstNoise(third, last, METRICS[metric]);
     // A quarter without samples must fail the run.
     const value = third.length === 0 || last.length === 0 ? NaN : verdict.value;
