@@ -19,7 +19,7 @@ import type { FinalReport } from './guard.js';
  */
 const REPORT_DEADLINE_MS = 60_000;
 
-/** Deadline for a call to one coordinator. */
+/** How long one coordinator may take to answer a call, or to acknowledge the next batch of reports. */
 const CALL_DEADLINE_MS = 5_000;
 
 /** The estimated size of the reports in one message. Even the smallest reports stay below `REPORTS_MAX` with it. */
@@ -99,12 +99,17 @@ function deliver(
   reports: readonly AttemptReport[],
   signal: AbortSignal,
 ): Promise<void> {
-  const call = client.session({ deadline: Date.now() + CALL_DEADLINE_MS });
+  const call = client.session({ deadline: Date.now() + REPORT_DEADLINE_MS });
   const abort = (): void => call.cancel();
   signal.addEventListener('abort', abort, { once: true });
   const waiting = new Set<string>();
+  let silence: NodeJS.Timeout;
   return new Promise<void>((resolve, reject) => {
+    // A new try starts from the first report, so a delivery that makes progress must not be cut off.
+    const giveUp = () => reject(rpcError('DEADLINE_EXCEEDED', '', 'The coordinator did not answer in time.'));
+    silence = setTimeout(giveUp, CALL_DEADLINE_MS);
     call.on('data', (message: WireSessionResponse) => {
+      if (message.welcome || message.reportsAcknowledged) silence.refresh();
       if (message.welcome) {
         for (const [index, batch] of [...splitBySize(reports, MAX_BATCH_BYTES, estimateBytes)].entries()) {
           const sequence = String(FIRST_SEQUENCE + index);
@@ -126,6 +131,7 @@ function deliver(
     // Connect as a worker that can't run anything. Otherwise the cluster would assign new jobs to this dead agent.
     call.write({ hello: { workerId, incarnation, ...target.worker, runsExec: false, handlers: [], held } });
   }).finally(() => {
+    clearTimeout(silence);
     signal.removeEventListener('abort', abort);
     call.cancel();
   });
