@@ -107,8 +107,9 @@ describe('coordinators with --auto-join', () => {
     });
     await lose('c-0');
     const started = await Promise.all([start('c-0').ready(), ...ready]);
-    expect(started.map(({ id }) => id)).toEqual(PODS);
-    await untilVoters(PODS);
+    // A coordinator whose request to join was under way during the founding enters the new group under a new id.
+    await untilVoters(started.map(({ id }) => id));
+    expect(await synod(['jobs'], '--output=json')).not.toContain(jobId);
   });
 
   it('found no group while one of them has a checkpoint without its log', async () => {
