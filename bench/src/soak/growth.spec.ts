@@ -20,6 +20,11 @@ describe('the verdict of a soak', () => {
     expect(complaints('heap', heapsMib)).toEqual([expect.stringContaining('c1, heap is 1.2')]);
   });
 
+  it('names the process whose heap rises in a single step', () => {
+    const heapsMib = [50, 50, 50, 50, 50, 50, 50, 52, 52, 52, 52, 52];
+    expect(complaints('heap', heapsMib)).toEqual([expect.stringContaining('c1, heap is 2')]);
+  });
+
   it('names the process whose memory rises by more than the noise', () => {
     const sizesMib = [50, 50, 50, 50, 50, 50, 50, 52, 54, 56, 58, 60];
     expect(complaints('memory', sizesMib)).toEqual([expect.stringContaining('c1, memory')]);

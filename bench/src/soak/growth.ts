@@ -1,4 +1,4 @@
-import { median, quantile } from '../report.js';
+import { quantile } from '../report.js';
 import type { Row } from '../report.js';
 
 const HOUR_MS = 3_600_000;
@@ -41,44 +41,47 @@ export function withClusterCpu(samples: readonly Sample[], coordinators: readonl
 export function growthRows(samples: readonly Sample[], durationMs: number): Row[] {
   const series = new Map(samples.map((sample) => [`${sample.process}, ${sample.metric}`, sample]));
   return [...series].map(([name, { process, metric }]) => {
-    const ofQuarter = (quarter: number) =>
-      samples
+    const levelBetween: LevelBetween = (from, to) => {
+      const values = samples
         .filter((it) => it.process === process && it.metric === metric)
-        .filter(({ atMs }) => Math.ceil((4 * atMs) / durationMs) === quarter);
-    const third = ofQuarter(3);
-    const last = ofQuarter(4);
-    const verdict = metric === 'heap' ? heapSlope(third, last) : levelAgainstNoise(third, last, METRICS[metric]);
-    // A quarter without samples must fail the run.
-    const value = third.length === 0 || last.length === 0 ? NaN : verdict.value;
-    return { scenario: 'soak', metric: name, ...verdict, value };
+        .filter(({ atMs }) => atMs > from * durationMs && atMs <= to * durationMs)
+        .map(({ value }) => value);
+      // A period without samples must fail the comparison.
+      return values.length === 0 ? NaN : quantile(values, 0.25);
+    };
+    const verdict =
+      metric === 'heap' ? heapSlope(levelBetween, durationMs) : levelAgainstNoise(levelBetween, METRICS[metric]);
+    return { scenario: 'soak', metric: name, ...verdict };
   });
 }
 
+/**
+ * Returns a metric's level between two shares of the run. A level is the lower quartile of the samples, because a leak
+ * raises all of them and a busy moment only some.
+ */
+type LevelBetween = (from: number, to: number) => number;
+
 type Verdict = Pick<Row, 'value' | 'unit' | 'atMost' | 'note'>;
 
-/** Takes the median of the slopes between all pairs of samples (the Theil–Sen estimator), which spikes hardly move. */
-function heapSlope(third: readonly Sample[], last: readonly Sample[]): Verdict {
-  const samples = [...third, ...last];
-  const slopes = samples.flatMap((earlier, index) =>
-    samples.slice(index + 1).map((later) => (later.value - earlier.value) / (later.atMs - earlier.atMs)),
-  );
-  const note = `third quarter ${levelOf(third).toFixed(1)} MiB, last quarter ${levelOf(last).toFixed(1)} MiB`;
-  return { value: median(slopes) * HOUR_MS, unit: 'MiB an hour', atMost: MAX_HEAP_MIB_PER_HOUR, note };
+/** Compares the ends of the two halves, so that a single step counts as much as a steady rise. */
+function heapSlope(levelBetween: LevelBetween, durationMs: number): Verdict {
+  const atHalfTime = levelBetween(0.4, 0.5);
+  const atEnd = levelBetween(0.9, 1);
+  return {
+    value: ((atEnd - atHalfTime) * HOUR_MS) / (durationMs / 2),
+    unit: 'MiB an hour',
+    atMost: MAX_HEAP_MIB_PER_HOUR,
+    note: `from ${atHalfTime.toFixed(1)} to ${atEnd.toFixed(1)} MiB`,
+  };
 }
 
 /** Bounds the last quarter's level by the third's plus the noise. */
 function levelAgainstNoise(
-  third: readonly Sample[],
-  last: readonly Sample[],
+  levelBetween: LevelBetween,
   { unit, noise, noiseShare }: (typeof METRICS)[Exclude<Metric, 'heap'>],
 ): Verdict {
-  const before = levelOf(third);
-  const atMost = Number((before + Math.max(noise, before * noiseShare)).toFixed(1));
-  return { value: levelOf(last), unit, atMost, note: `third quarter ${before.toFixed(1)}, noise up to ${atMost}` };
-}
-
-/** Returns the lower quartile, because a leak raises all samples and a busy moment only some. */
-function levelOf(samples: readonly Sample[]): number {
-  const values = samples.map(({ value }) => value);
-  return quantile(values, 0.25);
+  const third = levelBetween(0.5, 0.75);
+  const atMost = Number((third + Math.max(noise, third * noiseShare)).toFixed(1));
+  const note = `third quarter ${third.toFixed(1)}, noise up to ${atMost}`;
+  return { value: levelBetween(0.75, 1), unit, atMost, note };
 }

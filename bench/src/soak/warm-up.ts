@@ -11,13 +11,16 @@ const BATCH_SIZE = 100;
 const BATCH_LIMIT_MS = 30_000;
 /** Each cancellation is a remembered write. So many also fill the audit log, the cache of specs and the limit keys' counters. */
 const CANCELLED_JOBS = DEFAULT_JOBS_OPTIONS.maxWrites;
-/** The most records of statistics that a coordinator keeps. A queue gets one for each minute in which a job of it ends. */
-const STATISTICS_RECORDS = 50_000;
+/**
+ * Each new queue gets a record of statistics, of which a coordinator keeps 50,000. The hash tables that hold them double
+ * once more when 65,536 records have been added, even though the oldest are gone.
+ */
+const NEW_QUEUES = 70_000;
 
 /** Fills the coordinators' stores that the soak's work would take hours to fill, and whose bounds no setting lowers. */
 export async function fillStores(cluster: LocalCluster): Promise<void> {
   await inBatches(DEFAULT_JOBS_OPTIONS.maxOfflineWorkers, () => visitAsWorkers(cluster));
-  await inBatches(STATISTICS_RECORDS, () => cancelJobsOfNewQueues(cluster.client, BATCH_SIZE));
+  await inBatches(NEW_QUEUES, () => cancelJobsOfNewQueues(cluster.client, BATCH_SIZE));
   await inBatches(CANCELLED_JOBS, () => cancelNewJobs(cluster.client, BATCH_SIZE));
 }
 
