@@ -38,6 +38,7 @@ LEFT_OUT = {
     "It needs a gRPC stream, and `submit_many` does its job": ["submitter"],
     "`upload_files` builds the archive": ["bundles.upload"],
     "It serves the console, and `schedules.preview` gives a schedule's times": ["schedules.calendar"],
+    "Only the BullMQ backend uses them": ["bullmqReads.*"],
 }
 """What Python lacks on purpose, by reason."""
 
