@@ -32,7 +32,7 @@ export class StandbyThread implements Safeguard {
   private leaveThread: (() => void) | undefined;
   private port: MessagePort | undefined;
   /** What the thread was last told. */
-  private briefed: { opened: OpenedSession; leader: WireBallot | undefined } | undefined;
+  private briefed: { opened: OpenedSession; hello: Briefing['hello']; leader: WireBallot | undefined } | undefined;
   /** When the thread's token and TLS files count as stale. They are renewed only while the worker has attempts. */
   private staleAtMs = Infinity;
   private settings: (() => PlainSettings) | undefined;
@@ -103,15 +103,15 @@ export class StandbyThread implements Safeguard {
     const { opened, heartbeats } = this.session;
     if (opened === undefined || this.port === undefined) return;
     const { leader } = heartbeats;
-    this.briefed = { opened, leader };
+    const hello = this.briefed?.opened === opened ? this.briefed.hello : encodedHelloOf(opened);
+    this.briefed = { opened, hello, leader };
     this.staleAtMs = systemTime.monotonicMs() + opened.welcome.heartbeatIntervalMs;
     this.settings ??= plainSettingsOf(this.options.addresses, this.options.security);
-    const request = { hello: { ...opened.hello, held: [], stoppedHandlers: [], assistsCopies: true } };
     const briefing: Briefing = {
       clusterId: opened.welcome.clusterId,
       heartbeatIntervalMs: opened.welcome.heartbeatIntervalMs,
       address: opened.address,
-      hello: services.AgentService.service.Session.requestSerialize(request),
+      hello,
       stoppedHandlers: opened.hello.stoppedHandlers ?? [],
       leader,
       settings: this.settings(),
@@ -184,4 +184,10 @@ export class StandbyThread implements Safeguard {
 function clockOffsetMs(): number {
   const monotonicMs = systemTime.monotonicMs();
   return sharedClockMs() - monotonicMs;
+}
+
+/** Returns the first message of a session that the thread opens in the worker's name. */
+function encodedHelloOf({ hello }: OpenedSession): Briefing['hello'] {
+  const request = { hello: { ...hello, held: [], stoppedHandlers: [], assistsCopies: true } };
+  return services.AgentService.service.Session.requestSerialize(request);
 }
