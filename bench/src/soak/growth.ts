@@ -46,7 +46,7 @@ export function growthRows(samples: readonly Sample[], durationMs: number): Row[
         .filter((it) => it.process === process && it.metric === metric)
         .filter(({ atMs }) => atMs > from * durationMs && atMs <= to * durationMs)
         .map(({ value }) => value);
-      // A period without samples must fail the comparison.
+      // NaN is within no bound, so a period without samples fails the soak.
       return values.length === 0 ? NaN : quantile(values, 0.25);
     };
     const verdict =
@@ -56,14 +56,14 @@ export function growthRows(samples: readonly Sample[], durationMs: number): Row[
 }
 
 /**
- * Returns a metric's level between two shares of the run. A level is the lower quartile of the samples, because a leak
- * raises all of them and a busy moment only some.
+ * Returns a metric's level between two points of the run, from 0 for its start to 1 for its end.
+ * A level is the lower quartile of the samples, because a leak raises all of them and a busy moment only some.
  */
 type LevelBetween = (from: number, to: number) => number;
 
 type Verdict = Pick<Row, 'value' | 'unit' | 'atMost' | 'note'>;
 
-/** Compares the ends of the two halves, so that a single step counts as much as a steady rise. */
+/** Compares the heap at half time with the heap at the end, so that one sudden jump counts as much as a steady rise. */
 function heapSlope(levelBetween: LevelBetween, durationMs: number): Verdict {
   const atHalfTime = levelBetween(0.4, 0.5);
   const atEnd = levelBetween(0.9, 1);

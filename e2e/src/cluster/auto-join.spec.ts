@@ -107,8 +107,11 @@ describe('coordinators with --auto-join', () => {
     });
     await lose('c-0');
     const started = await Promise.all([start('c-0').ready(), ...ready]);
-    // A coordinator whose request to join was under way during the founding enters the new group under a new id.
-    await untilVoters(started.map(({ id }) => id));
+    const ids = started.map(({ id }) => id);
+    // Two coordinators must found the new group under their own ids. The third may still be retrying its request to join
+    // the old group. The new group then accepts that request, which has a new id.
+    expect(PODS.filter((pod) => ids.includes(pod)).length).toBeGreaterThanOrEqual(2);
+    await untilVoters(ids);
     expect(await synod(['jobs'], '--output=json')).not.toContain(jobId);
   });
 

@@ -186,7 +186,7 @@ function clockOffsetMs(): number {
   return sharedClockMs() - monotonicMs;
 }
 
-/** Returns the first message of a session that the thread opens in the worker's name. */
+/** Encodes the `hello` with which the standby thread opens its own session while the worker is blocked. */
 function encodedHelloOf({ hello }: OpenedSession): Briefing['hello'] {
   const request = { hello: { ...hello, held: [], stoppedHandlers: [], assistsCopies: true } };
   return services.AgentService.service.Session.requestSerialize(request);
