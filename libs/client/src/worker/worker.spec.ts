@@ -210,6 +210,15 @@ describe('worker', () => {
     expect(ran).toEqual(['9', '10', '11']);
   });
 
+  it('reports a token beyond 2^53 exactly', async () => {
+    const bench = new Bench();
+    await start(bench, () => undefined);
+    const fencingToken = '9007199254740993';
+    bench.assign(await bench.session(1), { ...assignment(1), fencingToken });
+    await bench.until(() => bench.reports.length === 1);
+    expect(bench.reports).toMatchObject([{ fencingToken }]);
+  });
+
   it('repeats unacknowledged reports and lists its held attempts in a session with another coordinator', async () => {
     const bench = new Bench();
     bench.acknowledges = false;

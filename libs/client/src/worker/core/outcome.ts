@@ -1,5 +1,6 @@
 import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAttemptEndInput, WireAttemptReportInput } from '@synod/wire';
+import { decimalToWire } from '../../convert/integers.js';
 import { validStart } from '../../values/text-of.js';
 import type { HeldAttempt } from './attempt.js';
 import type { StopCause } from './attempt-state.js';
@@ -150,7 +151,7 @@ export function endOfCause(cause: StopCause, detail = ''): WireAttemptEndInput {
 /** Builds the report that an attempt has started. */
 export function startReport(attempt: HeldAttempt): WireAttemptReportInput {
   const { jobId, attempt: number, fencingToken, state } = attempt;
-  return { jobId, attempt: number, fencingToken, startedAtMs: state.start?.wallMs };
+  return { jobId, attempt: number, fencingToken: decimalToWire(fencingToken), startedAtMs: state.start?.wallMs };
 }
 
 /**
@@ -171,5 +172,5 @@ export function endReport(
   if (end.resultRef && (attempt.parentId === undefined || Number(end.resultRef.sizeBytes) > RESULT_MAX_BYTES)) {
     delete end.result;
   }
-  return { jobId, attempt: number, fencingToken, startedAtMs, finishedAtMs, end };
+  return { jobId, attempt: number, fencingToken: decimalToWire(fencingToken), startedAtMs, finishedAtMs, end };
 }
