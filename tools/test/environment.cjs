@@ -7,9 +7,12 @@ const { compileModulesOnce } = require('./compile-once.cjs');
 
 compileModulesOnce();
 
-// V8 optimises the same functions again in each test file, and most files end before that pays. With this budget it
-// optimises only code that runs for long, which saves a tenth of the time. Later versions of Node have no such flag.
-if (process.versions.node.startsWith('20.')) v8.setFlagsFromString('--interrupt-budget=1000000');
+// V8 optimises the same functions again in each test file, and most files end before that pays. With these flags it
+// optimises only code that runs for long, which saves a tenth of the time.
+const OPTIMISE_LATE = process.versions.node.startsWith('20.')
+  ? ['--interrupt-budget=1000000']
+  : ['--invocation-count-for-maglev=3000', '--invocation-count-for-turbofan=30000'];
+if (process.versions.bun === undefined) for (const flag of OPTIMISE_LATE) v8.setFlagsFromString(flag);
 
 // Jest creates an AsyncLocalStorage for each test file and never disables it. Node 20 propagates every enabled one to
 // each new promise, so after a hundred test files, asynchronous code runs five to thirty times slower. This set tracks
