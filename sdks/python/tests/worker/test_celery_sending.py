@@ -72,6 +72,22 @@ def batch_sizes(spy: Mock) -> list[int]:
     return [len(call.args[0]) for call in spy.submit_many.call_args_list]
 
 
+def test_a_full_cluster_still_cancels_a_revoked_task_and_then_records_the_revocation(
+    app: Any, spy: Mock, queue: str
+) -> None:
+    task_id = app.send_task("unwanted").id
+
+    def refuse_while_the_task_waits(specs: object) -> object:
+        if length(queue) > 0:
+            raise synod.ResourceExhaustedError("the backlog is full")
+        return DEFAULT
+
+    spy.submit_many.side_effect = refuse_while_the_task_waits
+    app.control.revoke(task_id)
+    revocations = synod.default_client().list(queue="celery.revoked", unique_key=task_id)
+    assert (length(queue), [job.state for job in revocations]) == (0, ["waiting"])
+
+
 def test_a_task_costs_one_request_also_in_a_new_queue(app: Any, spy: Mock, queue: str) -> None:
     app.send_task("first")
     spy.reset_mock()

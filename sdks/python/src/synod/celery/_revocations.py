@@ -69,10 +69,16 @@ def revoke(task_ids: Iterable[str], *, terminate_with: int | None) -> None:
     states: list[JobState] = [*UNSTARTED, "assigned", "running"] if terminate_with else UNSTARTED
     reason = reason_with(terminate_with) if terminate_with else REVOKED
     force = terminate_with == _SIGKILL
+    unrecorded: list[str] = []
     for batch in _batches_of(task_ids):
-        # A task may be sent only later, as the next task of a chain or as a retry.
-        record_revocations(batch)
+        try:
+            # A task may be sent only later, as the next task of a chain or as a retry.
+            record_revocations(batch)
+        except synod.ResourceExhaustedError:
+            unrecorded += batch
         _cancel_tasks({"unique_keys": batch, "states": states}, reason=reason, force=force)
+    # A full cluster still cancels tasks, which may have made room.
+    record_revocations(unrecorded)
 
 
 def record_revocations(task_ids: Iterable[str], *, until: datetime | None = None) -> None:
