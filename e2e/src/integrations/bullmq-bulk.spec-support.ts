@@ -1,12 +1,12 @@
 import { Channel } from '@grpc/grpc-js';
 import { SynodClient } from '@synod/client';
-import { Worker } from 'bullmq';
+import { FlowProducer, Worker } from 'bullmq';
 import type { JobsOptions, Queue } from 'bullmq';
 
 /** What the tests share with the rest of their suite. */
 export interface Suite {
-  /** Returns the test's queue, with an operator's token. */
-  readonly newQueue: () => Queue;
+  /** Returns the test's queue, with an operator's token. A suffix makes it another queue. */
+  readonly newQueue: (suffix?: string) => Queue;
   readonly client: () => SynodClient;
 }
 
@@ -103,6 +103,26 @@ export function testBulkCalls(suite: Suite): void {
       await fill();
       expect(await requestsOf(() => queue.obliterate())).toBeLessThan(2 * FEW_REQUESTS);
       expect(await queue.getJobCounts()).toMatchObject({ waiting: 0, completed: 0 });
+    });
+
+    test.each([
+      ['a waiting child', 'leaf'],
+      ['a child that waits for its own children', 'middle'],
+    ])("obliterate refuses a queue with %s of another queue's flow, and changes nothing", async (_name, place) => {
+      const rootQueue = suite.newQueue('-root');
+      const otherQueue = suite.newQueue('-other');
+      const [middle, leaf] = place === 'middle' ? [queue, otherQueue] : [otherQueue, queue];
+      const flows = new FlowProducer({ connection: {} });
+      const children = [{ name: 'middle', queueName: middle.name, children: [{ name: 'leaf', queueName: leaf.name }] }];
+      await flows.add({ name: 'root', queueName: rootQueue.name, children });
+      await flows.close();
+      await fill(undefined, 1);
+
+      await expect(queue.obliterate({ force: true })).rejects.toMatchObject({ code: 'SYNOD_UNSUPPORTED' });
+      expect(await queue.getJobCountByTypes('waiting', 'waiting-children')).toBe(2);
+      await rootQueue.obliterate();
+      await queue.obliterate();
+      expect(await queue.getJobCountByTypes('waiting', 'waiting-children')).toBe(0);
     });
 
     test('drain ends the ttls of all its jobs with a few requests', async () => {

@@ -1042,9 +1042,9 @@ describe('BullMQ on a cluster that requires tokens', () => {
 
   testBulkCalls({
     client: () => cluster.client,
-    newQueue() {
+    newQueue(suffix = '') {
       useRole('operator');
-      return open(new Queue(queue.name, { connection }));
+      return open(new Queue(queue.name + suffix, { connection }));
     },
   });
 

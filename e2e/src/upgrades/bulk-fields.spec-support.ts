@@ -76,6 +76,7 @@ async function checkTypeScript(cluster: LocalCluster, coordinatorId: string, isU
     [() => bulk.delete(stale(finished)), { jobIds: [] }],
     [() => bulk.change({ jobIds: [spared], priority: 1, delayMs: 0 }), { jobIds: [spared] }],
     [() => bulk.delete({ jobIds: [finished], immediate: true }), { jobIds: [finished] }],
+    [() => bulk.delete({ filter: { queue }, withoutRecord: true }), { jobIds: [] }],
     [() => bulk.cancel({ filter }), { jobIds: [named] }],
   ];
   try {

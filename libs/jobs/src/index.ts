@@ -222,6 +222,7 @@ export type { KeyLane, QueueUsage, SharingView, TurnPlace } from './model/tables
 export { NO_QUEUE_SETTINGS } from './model/records/queues/queue.js';
 export type { QueueRecord, QueueSettings, RateLimit, SetupStatus } from './model/records/queues/queue.js';
 export { countAllowedFailures } from './model/records/workflows/allowed-failures.js';
+export type { KeptJobSummary } from './features/deletion/kept-jobs-view.js';
 export { keptOutcomeOf } from './model/records/jobs/keep.js';
 export type { KeepPolicy, KeepRule, KeptOutcome } from './model/records/jobs/keep.js';
 export { MIN_RETENTION_MS, retainedAs, retainedUntilMs, retentionMs } from './model/records/queues/retention.js';

@@ -95,10 +95,14 @@ export class JobSets {
 
   /**
    * Deletes the selected jobs, as `client.delete` does. By default, jobs in all final states are deleted. Unfinished jobs
-   * are never deleted.
+   * are never deleted. With `withoutRecord`, it deletes only jobs that a keep policy still counts, and whose records the
+   * history has dropped.
    */
   async delete(
-    selection: JobSelection & { readonly immediate?: boolean | undefined },
+    selection: JobSelection & {
+      readonly immediate?: boolean | undefined;
+      readonly withoutRecord?: boolean | undefined;
+    },
     options: CallOptions = {},
   ): Promise<BulkResult> {
     return this.act('deleteJobs', checkedSelection('DeleteJobsRequest', selection), options);

@@ -89,8 +89,23 @@ export function retryJobsFromWire(request: WireRetryJobsRequest): Selection {
   return selectionOf(request, new Violations());
 }
 
-export function deleteJobsFromWire(request: WireDeleteJobsRequest): Selection & { readonly immediate: boolean } {
-  return { immediate: request.immediate, ...selectionOf(request, new Violations()) };
+export function deleteJobsFromWire(
+  request: WireDeleteJobsRequest,
+): Selection & { readonly immediate: boolean; readonly withoutRecord: boolean } {
+  const selection = selectionOf(request, new Violations());
+  if (request.withoutRecord) checkSelectionWithoutRecord(selection);
+  return { immediate: request.immediate, withoutRecord: request.withoutRecord, ...selection };
+}
+
+/** Refuses the conditions that only a job's record could answer. */
+function checkSelectionWithoutRecord({ filter, ifRevisions, beforeJobId }: Selection): void {
+  const violations = new Violations();
+  const { queue, states: _states, uniqueKey: _uniqueKey, untilMs: _untilMs, ...others } = filter;
+  if (queue === '' || Object.keys(others).length > 0)
+    violations.add('', 'without_record', 'needs a filter with a queue, and at most states, unique_key and until_ms');
+  if (ifRevisions.size > 0 || beforeJobId !== undefined)
+    violations.add('', 'without_record', 'excludes if_revisions and cursor');
+  violations.throwIfAny();
 }
 
 export function cancelJobsFromWire(

@@ -221,6 +221,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "DeleteJobsRequest.ifRevisions",
   "DeleteJobsRequest.immediate",
   "DeleteJobsRequest.jobIds",
+  "DeleteJobsRequest.withoutRecord",
   "DeleteJobsResponse.result",
   "DeleteLimitRequest.force",
   "DeleteLimitRequest.ifRevision",

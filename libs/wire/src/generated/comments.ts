@@ -1395,6 +1395,7 @@ export const comments: Readonly<Record<string, string>> = {
   "DeleteJobsRequest.cursor": "The next_cursor of the previous call, to continue with the older jobs that match the same filter.",
   "DeleteJobsRequest.ifRevisions": "As in CancelJobsRequest.",
   "DeleteJobsRequest.immediate": "As in DeleteJobRequest.",
+  "DeleteJobsRequest.withoutRecord": "If true, the call deletes only jobs that a keep policy still counts, and whose records the history has dropped. The filter must have `queue`. It may have `states`, `unique_key` and `until_ms`, which here is compared with the time at which a job finished. The result has the oldest jobs first. If `more` is true, repeat the call.",
   "BulkResult": "The result of an action on many jobs.",
   "BulkResult.jobIds": "The jobs that were changed, or that a dry run would change. At most 10,000.",
   "BulkResult.more": "True if more jobs match the filter than one call can handle. This call has handled the newest.",

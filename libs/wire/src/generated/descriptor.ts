@@ -10128,6 +10128,10 @@ const schema: unknown = {
                 "immediate": {
                   "type": "bool",
                   "id": 521
+                },
+                "withoutRecord": {
+                  "type": "bool",
+                  "id": 522
                 }
               }
             },

@@ -36,6 +36,7 @@ import { earlierEffectOf } from '../writes/index.js';
 import { BulkRetry } from './bulk-retry.js';
 import { prepareDeletion, refusalOfDeletion } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
+import { deleteJobsWithoutRecord } from './delete-without-record.js';
 import { withEmptySelectors } from './empty-selectors.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
@@ -223,8 +224,9 @@ export function bulkRpcs(modules: BulkModules) {
       permission: SUBMIT_MANY,
       http: bulkRoute('/v1/jobs:delete', 'Delete many finished jobs'),
       handler: unary((request, call) => {
+        const { immediate, withoutRecord, ...selection } = deleteJobsFromWire(request);
+        if (withoutRecord) return deleteJobsWithoutRecord(modules, selection, call);
         const ancestors = new OwnAncestors(modules);
-        const { immediate, ...selection } = deleteJobsFromWire(request);
         return act(modules, selection, call, {
           states: [...FINAL_JOB_STATES],
           searchesStore: true,

@@ -43,7 +43,13 @@ class Harness {
       job: (jobId) => this.inState.get(jobId),
       retentions: this.retentions,
       retiredCounts: this.retiredCounts,
-      keptJobs: { count: () => 0, isRemoved: () => false, removedBeforeMs: () => this.removedBeforeMs },
+      keptJobs: {
+        count: () => 0,
+        find: () => undefined,
+        holderOf: () => undefined,
+        isRemoved: () => false,
+        removedBeforeMs: () => this.removedBeforeMs,
+      },
       keptRuns: {
         includes: (run) => run !== undefined && run.runId >= (oldestKept.get(run.scheduleId) ?? 'none'),
         oldestId: (scheduleId) => oldestKept.get(scheduleId),

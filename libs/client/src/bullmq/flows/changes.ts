@@ -1,7 +1,11 @@
 import { isFinal, type Job } from '../../index.js';
 import { ignoring, refuse, warn } from '../errors.js';
-import { getRecord } from '../jobs/find.js';
+import { JOBS_PER_REQUEST } from '../jobs/bulk.js';
+import { getRecord, isVisible } from '../jobs/find.js';
+import { collect } from '../lists.js';
+import { handlerOf } from '../names.js';
 import type { Scope } from '../scope.js';
+import { waitingParents } from './parents.js';
 
 /** Removes a whole flow. Returns false, and removes nothing, if one of its jobs is active. */
 export async function removeFlow(scope: Scope, flowId: string): Promise<boolean> {
@@ -30,6 +34,40 @@ export async function flowsEmptiedBy(scope: Scope, jobs: readonly Job[]): Promis
     if (goesOn || spec.queue !== scope.queue) refuse('Removing a part of a flow', "remove the flow's root first");
   }
   return flowIds;
+}
+
+/** Refuses to empty a queue with jobs that a flow from another queue needs. That flow's root would wait for ever. */
+export async function checkNoPartOfOtherFlows(scope: Scope): Promise<void> {
+  const steps = [...(await unsucceededSteps(scope)), ...(await waitingParents(scope, true))];
+  const flows = new Map<string, Job | undefined>();
+  for (const step of steps) {
+    const { parent = '' } = step;
+    if (!flows.has(parent)) flows.set(parent, await getRecord(scope, parent));
+    const flow = flows.get(parent);
+    if (!flow || flow.cancelRequested || flow.spec.queue === scope.queue) continue;
+    if (await isNeededInFlow(scope, step))
+      refuse(
+        'Removing a part of a flow',
+        `first obliterate the queue ${flow.spec.queue}, or remove the flow's root there`,
+      );
+  }
+}
+
+async function unsucceededSteps(scope: Scope): Promise<Job[]> {
+  const { client, queue } = scope;
+  const filter = {
+    queue,
+    handler: handlerOf(queue),
+    states: ['waiting', 'ready', 'assigned', 'running', 'failed'],
+  } as const;
+  // Most queues have no steps, and two counts spare reading all their jobs.
+  const [withSteps, withoutSteps] = await Promise.all([
+    client.bulk.count({ ...filter, childJobs: true }),
+    client.bulk.count(filter),
+  ]);
+  if (withSteps.total === withoutSteps.total) return [];
+  const jobs = await collect(client.list({ ...filter, childJobs: true, view: 'summary', pageSize: JOBS_PER_REQUEST }));
+  return jobs.filter((job) => job.parent && isVisible(scope, job));
 }
 
 /** Whether the job's flow is running, or can't go on without this job. */

@@ -13,14 +13,20 @@ const PAGE_SIZE = 1_000;
 /** The largest offset that a request can hold. No queue has that many jobs. */
 const MAX_OFFSET = 2 ** 32 - 1;
 
+const COMPLETED = ['succeeded'] as const;
+// The cluster skips to a page quickly only if the list has all the jobs that it counts as failed.
+const FAILED = ['failed', 'expired'] as const;
+
+/** The cluster's states for each of BullMQ's finished states. */
+export const FINISHED_STATES: Readonly<Record<string, JobFilter['states']>> = { completed: COMPLETED, failed: FAILED };
+
 /** How the cluster lists each of BullMQ's states that it can sort. The order is BullMQ's ascending one. */
 const SORTED_LISTS: Readonly<Record<string, JobFilter>> = {
   waiting: { sort: 'priority', prioritized: false },
   prioritized: { sort: 'priority', prioritized: true },
   delayed: { sort: 'due' },
-  completed: { sort: 'finished', reverse: true, kept: true, states: ['succeeded'] },
-  // The cluster skips to a page quickly only if the list has all the jobs that it counts as failed.
-  failed: { sort: 'finished', reverse: true, kept: true, states: ['failed', 'expired'] },
+  completed: { sort: 'finished', reverse: true, kept: true, states: COMPLETED },
+  failed: { sort: 'finished', reverse: true, kept: true, states: FAILED },
 };
 
 export function stateOfType(type: string): string {

@@ -1,11 +1,11 @@
 import type { IQueueBackend } from 'bullmq';
 import { isFinal, type Job, type JobSetFilter } from '../../index.js';
 import { ignoring, ownedByScheduler, refuse, retryOnConflict, warn } from '../errors.js';
-import { flowsEmptiedBy, isNeededInFlow, removeFlow } from '../flows/changes.js';
+import { checkNoPartOfOtherFlows, flowsEmptiedBy, isNeededInFlow, removeFlow } from '../flows/changes.js';
 import { ROOT_STEP } from '../flows/ids.js';
 import { FLOW_LABELS } from '../flows/parents.js';
 import { chunksOf, collect, mapInParallel } from '../lists.js';
-import { handlerOf } from '../names.js';
+import { handlerOf, keyOf } from '../names.js';
 import { resetSettings } from '../queue-settings.js';
 import { isNextRun } from '../schedulers/ids.js';
 import { schedulesOf } from '../schedulers/methods.js';
@@ -15,8 +15,9 @@ import { actOnUnchanged, deleteFinished, JOBS_PER_REQUEST } from './bulk.js';
 import { hasKeptJob } from './deduplication.js';
 import { findJob, getRecord, isIdOnlyInPayload, readId } from './find.js';
 import { stateOf } from './json.js';
-import { summariesIn } from './list.js';
+import { FINISHED_STATES, summariesIn } from './list.js';
 import { endAllTtls, endTtls } from './throttle.js';
+import { deleteWithoutRecord } from './without-record.js';
 
 const KEPT_JOB_STAYS =
   "On Synod, removing a job doesn't discard the job that keepLastIfActive has kept to run after it.";
@@ -126,7 +127,10 @@ async function cancelAll({ client }: Scope, filter: JobSetFilter): Promise<void>
 async function removeById(scope: Scope, id: string, removeChildren: boolean): Promise<number> {
   const job = await findJob(scope, id);
   if (!job && (await isNextRun(scope, id))) throw ownedByScheduler(id);
-  if (!job) return 1;
+  if (!job) {
+    await deleteWithoutRecord(scope, { uniqueKey: keyOf('id', id) });
+    return 1;
+  }
   if (stateOf(job) === 'active') return 0;
   if (await belongsToScheduler(scope, job)) throw ownedByScheduler(id);
   if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
@@ -135,6 +139,40 @@ async function removeById(scope: Scope, id: string, removeChildren: boolean): Pr
   const isRemoved = await removeJob(scope, job).catch(ignoring('failedPrecondition'));
   if (isRemoved === undefined) return 0;
   return isRemoved ? 1 : removeById(scope, id, removeChildren);
+}
+
+/** Removes at most `limit` of a state's listed jobs that haven't changed after `untilMs`, and returns their ids. */
+async function cleanListed(scope: Scope, type: string, untilMs: number, limit: number): Promise<string[]> {
+  if (limit === 0) return [];
+  const jobs: Job[] = [];
+  for await (const job of summariesIn(scope, type)) {
+    if (listedTimeOf(job) > untilMs) break;
+    const changedAtMs = job.finishedAtMs ?? job.startedAtMs ?? job.submittedAtMs;
+    if (changedAtMs > untilMs) continue;
+    if (isFinal(job.state) && (await isNeededInFlow(scope, job))) {
+      warn("On Synod, clean leaves the finished jobs that an unfinished flow needs. Remove the flow's root instead.");
+    } else if (jobs.push(job) === limit) {
+      break;
+    }
+  }
+  const ids = await mapInParallel(jobs, async (job) =>
+    readId(scope, isIdOnlyInPayload(job) ? await wholeRecordOf(scope, job) : job),
+  );
+  const removed = await removeJobs(scope, jobs);
+  return ids.filter((_id, index) => removed[index]);
+}
+
+/** Like {@link cleanListed}, but also removes the finished jobs that have lost their records. */
+async function clean(scope: Scope, type: string, untilMs: number, limit: number): Promise<string[]> {
+  const states = FINISHED_STATES[type];
+  if (states === undefined) return cleanListed(scope, type, untilMs, limit);
+  const conditions = { states, untilMs: Math.max(0, Math.floor(untilMs)) };
+  const oldest = await deleteWithoutRecord(scope, conditions, limit);
+  const listed = await cleanListed(scope, type, untilMs, limit - oldest.length);
+  if (listed.length === 0) return oldest;
+  // A job that keeps its record for longer, such as a retried one, hides younger jobs without one until it is gone.
+  const hidden = await deleteWithoutRecord(scope, conditions, limit - oldest.length - listed.length);
+  return [...oldest, ...listed, ...hidden];
 }
 
 export function removeMethods(scope: Scope) {
@@ -148,31 +186,15 @@ export function removeMethods(scope: Scope) {
       await removeJobs(scope, jobs.flat(), types);
     },
 
-    async cleanJobsByState(type, untilMs, limit) {
+    async cleanJobsByState(type, untilMs, limit = 0) {
       // BullMQ cleans only those active jobs that no worker holds, and the cluster has none.
       if (type === 'active') return [];
-      const jobs: Job[] = [];
-      for await (const job of summariesIn(scope, type)) {
-        if (listedTimeOf(job) > untilMs) break;
-        const changedAtMs = job.finishedAtMs ?? job.startedAtMs ?? job.submittedAtMs;
-        if (changedAtMs > untilMs) continue;
-        if (isFinal(job.state) && (await isNeededInFlow(scope, job))) {
-          warn(
-            "On Synod, clean leaves the finished jobs that an unfinished flow needs. Remove the flow's root instead.",
-          );
-        } else if (jobs.push(job) === limit) {
-          break;
-        }
-      }
-      const ids = await mapInParallel(jobs, async (job) =>
-        readId(scope, isIdOnlyInPayload(job) ? await wholeRecordOf(scope, job) : job),
-      );
-      const removed = await removeJobs(scope, jobs);
-      return ids.filter((_id, index) => removed[index]);
+      return clean(scope, type, untilMs, limit > 0 ? limit : Infinity);
     },
 
     async obliterate({ force }) {
       if (!force && (await readQueue(scope))?.running) throw new Error('Cannot obliterate queue with active jobs');
+      await checkNoPartOfOtherFlows(scope);
       for (const { scheduleId } of await schedulesOf(scope))
         await client.schedules.delete(scheduleId).catch(ignoring('notFound'));
       for (const filter of [
@@ -184,6 +206,7 @@ export function removeMethods(scope: Scope) {
         const finished = await collect(client.list({ ...filter, states, view: 'summary', pageSize: JOBS_PER_REQUEST }));
         await deleteFinished(scope, finished);
       }
+      await deleteWithoutRecord(scope, { states: ['succeeded', 'failed'] });
       // A `ttl` may outlast its job, so nothing shows whether the queue has one.
       await endAllTtls(scope);
       await resetSettings(scope);

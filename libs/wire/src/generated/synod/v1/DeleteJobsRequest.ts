@@ -10,6 +10,7 @@ export interface DeleteJobsRequest {
   'cursor'?: (string) | undefined;
   'ifRevisions'?: readonly (number | string | Long)[] | undefined;
   'immediate'?: (boolean) | undefined;
+  'withoutRecord'?: (boolean) | undefined;
 }
 
 export interface DeleteJobsRequest__Output {
@@ -19,4 +20,5 @@ export interface DeleteJobsRequest__Output {
   'cursor': (string);
   'ifRevisions': (string)[];
   'immediate': (boolean);
+  'withoutRecord': (boolean);
 }
