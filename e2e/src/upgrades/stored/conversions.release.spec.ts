@@ -1,4 +1,3 @@
 import { testConversions } from './conversions.spec-support.js';
 
-// These clusters need only the conversion of the log, which conversions.spec.ts also interrupts.
-testConversions(['0.2', '0.2-level-12', '0.3']);
+testConversions(['0.1', '0.2', '0.2-level-12', '0.3', '0.8-pinned-13'], ['c1', 'c2', 'c3']);

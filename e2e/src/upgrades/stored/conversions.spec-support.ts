@@ -7,8 +7,11 @@ const KILL_AT_RENAME = join(__dirname, 'kill-at-rename.cjs');
 /** A start that renames more files than half of this has given a file a new name each time, and would never finish. */
 const MAX_KILLS = 60;
 
-/** Declares the tests for these stored clusters, whose directories must be in old formats. */
-export function testConversions(names: readonly string[]): void {
+/**
+ * Declares the tests for these stored clusters, whose directories must be in old formats. Only the conversions of the
+ * given members are interrupted.
+ */
+export function testConversions(names: readonly string[], memberIds: readonly string[]): void {
   let stored: StoredCluster;
 
   afterEach(() => stored.stop());
@@ -19,8 +22,8 @@ export function testConversions(names: readonly string[]): void {
       stored = await StoredCluster.unpack(name);
       stored.preloads = [KILL_AT_RENAME];
       const { cluster } = stored;
-      const kills = await Promise.all(cluster.coordinatorIds().map((id) => killAtEachRename(cluster, id)));
-      for (const [index, id] of cluster.coordinatorIds().entries()) {
+      const kills = await Promise.all(memberIds.map((id) => killAtEachRename(cluster, id)));
+      for (const [index, id] of memberIds.entries()) {
         const segments = join(cluster.dataOf(id), 'log', 'segments');
         expect(kills[index]).toEqual(expect.arrayContaining([`before ${segments}`, `after ${segments}`]));
       }

@@ -1,16 +1,9 @@
-import { COMMAND_TYPES } from '@synod/jobs';
-import { simulateUntilAllIsReached } from '../../common/reach.spec-support.js';
 import { allFeaturesWorld } from './all-features-world.js';
-import { IMPOSSIBLE_COMMANDS } from './coverage.js';
 
-/** Two or three seeds usually reach everything. */
-const SEEDS = [3, 6, 15, 9, 12, 18, 21, 24];
-
-// Each seed takes up to a minute of processor time, and other specs share the processors. This limit only ends a hang.
-jest.setTimeout(30 * 60_000);
-
-it('all features work together under faults without real timers or I/O, and every command is applied unless it is listed as impossible', async () => {
-  const reached = await simulateUntilAllIsReached(allFeaturesWorld({ watchesRealWork: true }), SEEDS);
-  const neverApplied = COMMAND_TYPES.filter((type) => !reached.has(`applied ${type}`));
-  expect(new Set(neverApplied)).toEqual(new Set(Object.keys(IMPOSSIBLE_COMMANDS)));
+// One seed reaches most situations. all-features.release.spec.ts runs seeds until all of them are reached.
+it('all features work together under faults without real timers or I/O', async () => {
+  const world = allFeaturesWorld({ watchesRealWork: true });
+  const { failure, acknowledged } = await world.simulate(world.plan(3));
+  expect(failure).toBeUndefined();
+  expect(acknowledged).toBeGreaterThan(100);
 });
