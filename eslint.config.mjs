@@ -169,9 +169,13 @@ export default tseslint.config(
     rules: boundaries({ forTests: true, allow: ['@synod/cron'] }),
   },
   {
-    // The simulator is the only project that imports other apps, to run them inside its own process. nx normally
-    // forbids importing an app, so each one must be allowed by name.
+    // The simulator imports other apps, to run them inside its own process. nx normally forbids importing an app, so
+    // each one must be allowed by name.
     files: ['apps/simulator/**/*.ts'],
     rules: boundaries({ forTests: true, allow: ['@synod/coordinator', '@synod/worker-agent', '@synod/registry'] }),
+  },
+  {
+    files: ['e2e/src/harness/in-process-cli.ts'],
+    rules: boundaries({ allow: ['@synod/cli'] }),
   },
 );

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SynodClient, SynodWorker } from '@synod/client';
 import type { NewToken, TokenRequest } from '@synod/client';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { LocalCluster, SteadyLoad, until } from '../index.js';
 
 const TRUE = { exec: { command: 'true' } };
@@ -19,6 +20,7 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
       joining: 2,
       agents: 1,
       argsOf: () => ['--cluster-key-file', key],
+      runCli: runCliInProcess,
     });
   });
   afterEach(async () => {

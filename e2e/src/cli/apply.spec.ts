@@ -1,15 +1,16 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Schedule } from '@synod/client';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { FOLLOWED } from '../harness/pages.js';
-import { ownEnv } from '../harness/processes.js';
+import { NODE, ownEnv } from '../harness/processes.js';
 import { SnippetRun } from '../harness/snippets.js';
-import { LocalCluster, ROOT } from '../index.js';
+import { appMain, LocalCluster, ROOT, runToEnd } from '../index.js';
 
 let cluster: LocalCluster;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
+  cluster = await LocalCluster.start({ coordinators: 3, agents: 0, runCli: runCliInProcess });
 });
 
 afterAll(() => cluster.stop());
@@ -188,11 +189,12 @@ describe('the leader is killed in the middle of an apply', () => {
   async function killAfterThird(args: readonly string[], ...otherPids: string[]) {
     const leader = await cluster.leader();
     const env = {
+      SYNOD_ADDRESS: cluster.addresses.join(),
       NODE_OPTIONS: `--require ${join(__dirname, '../harness/kill-during-apply.cjs')}`,
       KILL_AFTER: 'schedule s3 is ',
       KILL_PIDS: [cluster.process(leader).pid, ...otherPids].join(),
     };
-    const finished = await cluster.cli(args, { env });
+    const finished = await runToEnd(NODE, [appMain('cli'), ...args], { env });
     await cluster.process(leader).exited;
     return { leader, finished };
   }

@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { LocalCluster, Receivers, until } from '../index.js';
 
 interface ImportedLine {
@@ -44,7 +45,12 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
 
   beforeAll(async () => {
     receivers = await Receivers.start();
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 0, coordinatorArgs: ['--smtp', receivers.smtp] });
+    cluster = await LocalCluster.start({
+      coordinators: 1,
+      agents: 0,
+      coordinatorArgs: ['--smtp', receivers.smtp],
+      runCli: runCliInProcess,
+    });
     await cluster.startAgent('w1');
     await cluster.startAgent('w2', ['--labels', `host=${HOST}`]);
     await cluster.workersOnline(2);

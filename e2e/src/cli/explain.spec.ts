@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from '../harness/cluster.js';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { until } from '../harness/until.js';
 
 /** Makes jobs wait on a real cluster, then runs the remedies that `synod job explain` suggests, exactly as printed. */
@@ -10,7 +11,7 @@ describe('explain (1 coordinator, 1 agent of 2 attempts)', () => {
   let marks: string;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 2 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 2, runCli: runCliInProcess });
     marks = join(cluster.directory, 'marks');
     mkdirSync(marks);
   });

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SynodWorker, type JobSpec, type SynodWorkerOptions } from '@synod/client';
 import { LocalCluster } from '../harness/cluster.js';
+import { runCliOnFakeTerminal } from '../harness/in-process-cli.js';
 import { appMain, NODE, ROOT, runToEnd } from '../harness/processes.js';
 import { until } from '../harness/until.js';
 
@@ -137,14 +138,18 @@ afterAll(async () => {
   await cluster.stop();
 });
 
+const terminalEnv = () => ({ SYNOD_ADDRESS: cluster.addresses.join(','), TERM: 'xterm', NO_COLOR: '' });
+
 /** Runs the CLI on a wide pseudo-terminal, and returns all that it has sent there. */
 async function onTerminal(args: readonly string[]): Promise<{ readonly status: number | null; readonly sent: string }> {
   const words = [NODE, appMain('cli'), ...args].map((word) => `'${word.replaceAll("'", `'\\''`)}'`);
   const line = `stty columns 2000 -onlcr; exec ${words.join(' ')}`;
-  const env = { SYNOD_ADDRESS: cluster.addresses.join(','), SHELL: '/bin/sh', TERM: 'xterm', NO_COLOR: '' };
+  const env = { ...terminalEnv(), SHELL: '/bin/sh' };
   const { status, stdout } = await runToEnd('script', ['--quiet', '--return', '--command', line, '/dev/null'], { env });
   return { status, sent: stdout };
 }
+
+const onFakeTerminal = (args: readonly string[]) => runCliOnFakeTerminal(args, { env: terminalEnv() });
 
 interface Use {
   /** Returns the arguments that follow the command's name. A command that changes its job gets a new one each time. */
@@ -154,6 +159,7 @@ interface Use {
   readonly status?: number;
   /** What the command prints, unless that is a description. */
   readonly prints?: 'log' | 'data';
+  readonly needsRealTerminal?: boolean;
 }
 
 const JOB_FILTER = ['--queue', 'commands', '--dry-run'];
@@ -239,7 +245,7 @@ const COMMANDS_THAT_SHOW_JOBS: Readonly<Record<string, readonly Use[]>> = {
   'cluster status': [{}],
   'cluster export': [
     { shows: ['env', 'label', 'item'], prints: 'data' },
-    { args: () => ['/dev/tty'], shows: ['env'], prints: 'data' },
+    { args: () => ['/dev/tty'], shows: ['env'], prints: 'data', needsRealTerminal: true },
   ],
   'worker list': [{ shows: ['workerLabel'] }],
   'worker show': [{ args: () => ['handlers'], shows: ['workerLabel'] }],
@@ -363,8 +369,9 @@ describe('a job with terminal codes in each field (1 coordinator, 1 agent, 1 han
   it.each(uses)(
     'synod %s (use %i) sends no code of the job to a terminal, as text or as JSON',
     async (command, _, use) => {
-      const { args = () => [], shows = [], status = 0, prints } = use;
-      const run = async (...flags: string[]) => onTerminal([...command.split(' '), ...flags, ...(await args())]);
+      const { args = () => [], shows = [], status = 0, prints, needsRealTerminal } = use;
+      const runCommand = needsRealTerminal ? onTerminal : onFakeTerminal;
+      const run = async (...flags: string[]) => runCommand([...command.split(' '), ...flags, ...(await args())]);
       const allowed = prints === 'log' ? LOG_CODES : OWN_CODES;
 
       const plain = await run();

@@ -1,4 +1,5 @@
 import type { JobEvent } from '@synod/client';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { LocalCluster, Receivers, until } from '../index.js';
 
 describe('queries of the console over many jobs and long outputs (1 coordinator, 1 agent)', () => {
@@ -11,6 +12,7 @@ describe('queries of the console over many jobs and long outputs (1 coordinator,
       coordinators: 1,
       agents: 1,
       coordinatorArgs: ['--otlp-endpoint', collector.url],
+      runCli: runCliInProcess,
     });
   });
   afterAll(async () => {

@@ -3,6 +3,7 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { container, script, workflow, type Job } from '@synod/client';
 import { ImageRegistry } from '../harness/image-registry.js';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { FOLLOWED } from '../harness/pages.js';
 import { ENGINE, engineMissing, startEngine } from '../harness/engines.js';
 import { BUSYBOX_IMAGE, type TestEngine } from '../harness/test-engine.js';
@@ -29,6 +30,7 @@ describeWithEngine('jobs in containers (1 coordinator, 1 agent with an engine)',
       agents: 1,
       agentWrapper: engine.wrapper,
       argsOf: (id) => (id === 'w1' ? flags() : ['--secrets-key-file', keyFile()]),
+      runCli: runCliInProcess,
     });
     writeFileSync(keyFile(), randomBytes(32).toString('base64'), { mode: 0o600 });
     writeFileSync(join(folder('secrets'), 'db-password'), 'from-the-file', { mode: 0o600 });

@@ -43,11 +43,16 @@ export interface ClusterOptions {
   readonly startLimitMs?: number;
   /** The folder of built apps to start with, such as an older version's. Default: this repository's build. */
   readonly apps?: string | undefined;
+  /** How `cli` runs this repository's command line. Default: as a process. See `runCliInProcess`. */
+  readonly runCli?: (args: readonly string[], input: CliInput) => Promise<Finished>;
 }
 
-interface CliOptions {
+export interface CliInput {
   readonly stdin?: string;
   readonly env?: NodeJS.ProcessEnv;
+}
+
+interface CliOptions extends CliInput {
   /** The folder of built apps to take the CLI from, such as an older version's. Default: this repository's build. */
   readonly apps?: string | undefined;
 }
@@ -318,11 +323,11 @@ export class LocalCluster {
 
   /** Runs the `synod` CLI against this cluster. */
   cli(args: readonly string[], { apps, ...options }: CliOptions = {}): Promise<Finished> {
+    const env = { SYNOD_ADDRESS: this.addresses.join(','), SYNOD_TOKEN: this.token, ...options.env };
+    const { runCli } = this.options;
+    if (runCli !== undefined && apps === undefined) return runCli(args, { ...options, env });
     const main = apps === undefined ? appMain('cli') : join(apps, 'cli', 'main.cjs');
-    return runToEnd(NODE, [main, ...args], {
-      ...options,
-      env: { SYNOD_ADDRESS: this.addresses.join(','), SYNOD_TOKEN: this.token, ...options.env },
-    });
+    return runToEnd(NODE, [main, ...args], { ...options, env });
   }
 
   /** Keeps the cluster's data and logs after `stop` for debugging, and prints their path. */

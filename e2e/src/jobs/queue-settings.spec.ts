@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { Examples } from '../harness/examples.js';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { LocalCluster, untilPasses } from '../index.js';
 import { testLimitCommands } from './limit-commands.spec-support.js';
 import { testQueueKeys } from './queue-keys.spec-support.js';
@@ -10,7 +11,7 @@ describe('the settings of queues that share a cluster', () => {
   let cluster: LocalCluster;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 4 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 4, runCli: runCliInProcess });
   });
 
   afterAll(() => cluster.stop());

@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster } from '../harness/cluster.js';
 import { Examples, withEndlessGrace } from '../harness/examples.js';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { until } from '../harness/until.js';
 
 interface Request {
@@ -32,7 +33,7 @@ describe('job files about failures, time-outs, keys and workers (1 coordinator, 
       });
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 8 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 8, runCli: runCliInProcess });
     examples = new Examples(cluster, `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`);
   });
 

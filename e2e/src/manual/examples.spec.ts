@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Job } from '@synod/client';
 import { LocalCluster } from '../harness/cluster.js';
 import { Examples } from '../harness/examples.js';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { until } from '../harness/until.js';
 
 /** Runs each example on a real cluster and checks its behaviour, not only that it is accepted. */
@@ -11,7 +12,7 @@ describe('job files (1 coordinator, 2 agents)', () => {
   let examples: Examples;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 8 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 8, runCli: runCliInProcess });
     examples = new Examples(cluster);
   });
 

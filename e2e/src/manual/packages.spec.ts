@@ -92,7 +92,13 @@ describe('the npm packages, installed in an empty folder without a registry', ()
 
   beforeAll(async () => {
     directory = createWorkDirectory('synod-packages-');
-    env = { ...ownEnv(), npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
+    env = {
+      ...ownEnv(),
+      npm_config_offline: 'true',
+      npm_config_cache: join(directory, 'npm-cache'),
+      // The packages have no code cache, and the pages run hundreds of commands.
+      NODE_COMPILE_CACHE: join(directory, 'compile-cache'),
+    };
     const installed = await command('npm', ['install', '--no-audit', '--no-fund', ...ARCHIVES]);
     expect(installed).toMatchObject({ status: 0 });
   });

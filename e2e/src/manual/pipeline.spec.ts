@@ -1,5 +1,6 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { FOLLOWED } from '../harness/pages.js';
 import { ownEnv, ROOT } from '../harness/processes.js';
 import { SnippetRun } from '../harness/snippets.js';
@@ -27,6 +28,7 @@ beforeAll(async () => {
     coordinators: 1,
     agents: 1,
     agentWrapper: noMount === undefined ? HIDING_HOME : [],
+    runCli: runCliInProcess,
   });
 });
 

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FiringDecision, Schedule } from '@synod/client';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { LocalCluster, until } from '../index.js';
 import { withEndlessGrace } from '../harness/examples.js';
 
@@ -26,7 +27,7 @@ describe('files of schedules (1 coordinator, 2 agents)', () => {
   let out: string;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 16 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 16, runCli: runCliInProcess });
     out = join(cluster.directory, 'out');
     mkdirSync(out);
   });

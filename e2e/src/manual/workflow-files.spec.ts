@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import { resultOf, SynodClient, SynodWorker, workflow } from '@synod/client';
 import type { Job, JobFilter } from '@synod/client';
 import { LocalCluster } from '../harness/cluster.js';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { FOLLOWED } from '../harness/pages.js';
 import { ROOT, ownEnv } from '../harness/processes.js';
 import { SnippetRun } from '../harness/snippets.js';
@@ -24,6 +25,7 @@ beforeAll(async () => {
     agents: 2,
     capacity: 8,
     argsOf: (id) => (id === 'c1' ? [] : ['--resources', 'gpu=2']),
+    runCli: runCliInProcess,
   });
   ({ client } = cluster);
   const names = readdirSync(EXAMPLES).map((name) => name.replace('.yaml', ''));

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '@synod/conformance';
 import { Authority } from '../harness/authority.js';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { agentImage, busyboxImage } from '../harness/kubernetes/bare-images.js';
 import { JobNode } from '../harness/kubernetes/job-node.js';
 import type { Metadata } from '../harness/kubernetes/objects.js';
@@ -136,6 +137,7 @@ async function startCoordinators(authority: Authority, { apps, hasValueStore = t
     needsTokens: true,
     coordinatorArgs: [...valueStore, '--secrets-key-file', keyFile],
     argsOf: (id) => [...authority.flagsOf(id), `--token-listen=127.0.0.1:${tokenPorts[ids.indexOf(id)]}`],
+    runCli: runCliInProcess,
   });
   return { cluster, tokenPorts };
 }

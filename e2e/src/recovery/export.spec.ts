@@ -1,5 +1,6 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { LocalCluster, ROOT } from '../index.js';
 
 const EXAMPLES = join(ROOT, 'examples');
@@ -9,7 +10,7 @@ const QUEUES = ['queues.yaml', 'placement.yaml', 'paused.yaml'].map((name) => jo
 describe('an export of a cluster', () => {
   const clusters: LocalCluster[] = [];
   const start = async (): Promise<LocalCluster> => {
-    const cluster = await LocalCluster.start({ coordinators: 1, agents: 0 });
+    const cluster = await LocalCluster.start({ coordinators: 1, agents: 0, runCli: runCliInProcess });
     clusters.push(cluster);
     return cluster;
   };

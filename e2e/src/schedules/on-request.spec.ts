@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SynodClient } from '@synod/client';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { LocalCluster } from '../index.js';
 
 describe('schedules that run on request, in a cluster with tokens', () => {
@@ -14,7 +15,12 @@ describe('schedules that run on request, in a cluster with tokens', () => {
   beforeAll(async () => {
     const key = join(home, 'cluster.key');
     writeFileSync(key, 'k'.repeat(32), { mode: 0o600 });
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 1, argsOf: () => ['--cluster-key-file', key] });
+    cluster = await LocalCluster.start({
+      coordinators: 1,
+      agents: 1,
+      argsOf: () => ['--cluster-key-file', key],
+      runCli: runCliInProcess,
+    });
     cluster.useToken((await cluster.cli(['cluster', 'access', 'tokens'])).stdout.trim());
     runnerToken = (await cluster.client.access.createToken({ role: 'runner', queues: ['default'] })).token;
     runner = new SynodClient({ addresses: cluster.addresses, token: runnerToken });

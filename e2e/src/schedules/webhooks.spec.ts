@@ -5,6 +5,7 @@ import { json } from 'node:stream/consumers';
 import { SynodWorker } from '@synod/client';
 import type { Job, JobSpec, StepSpec } from '@synod/client';
 import { WEBHOOK_BODY_MAX_BYTES } from '@synod/wire';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { Authority, freePorts, LocalCluster, until } from '../index.js';
 
 const KEY = 'a-key-that-the-user-chose';
@@ -33,7 +34,14 @@ describe('webhooks (3 coordinators with TLS, tokens and a listener for webhooks,
     security = await authority.issue('client', 'ann');
     const listener = (id: string) => (id === 'w1' ? [] : ['--webhook-listen', `127.0.0.1:${portOf(id)}`]);
     const argsOf = (id: string) => [...authority.flagsOf(id), ...listener(id)];
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 1, security, needsTokens: true, argsOf });
+    cluster = await LocalCluster.start({
+      coordinators: 3,
+      agents: 1,
+      security,
+      needsTokens: true,
+      argsOf,
+      runCli: runCliInProcess,
+    });
   });
 
   afterAll(async () => {

@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Job } from '@synod/client';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import { LocalCluster, until } from '../index.js';
 
@@ -19,6 +20,7 @@ describe('files between steps (1 coordinator, 2 agents)', () => {
       agents: 2,
       coordinatorArgs: ['--value-store', store],
       argsOf: (id) => (id === 'c1' ? [] : [`--labels=name=${id}`, '--restart-grace=60s']),
+      runCli: runCliInProcess,
     });
     await untilStoreIsAvailable();
   });

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { resultOf, SynodClient, waitForSignal, workflow } from '@synod/client';
 import type { TokenRequest } from '@synod/client';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 import { LocalCluster } from '../index.js';
 
 const WEEK_MS = 7 * 86_400_000;
@@ -22,7 +23,12 @@ describe('steps that wait for a signal, in a cluster with tokens', () => {
   beforeAll(async () => {
     const key = join(home, 'cluster.key');
     writeFileSync(key, 'k'.repeat(32), { mode: 0o600 });
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 1, argsOf: () => ['--cluster-key-file', key] });
+    cluster = await LocalCluster.start({
+      coordinators: 3,
+      agents: 1,
+      argsOf: () => ['--cluster-key-file', key],
+      runCli: runCliInProcess,
+    });
     cluster.useToken((await cluster.cli(['cluster', 'access', 'tokens'])).stdout.trim());
   });
   afterAll(async () => {

@@ -2,12 +2,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SynodClient } from '@synod/client';
 import { LocalCluster } from '../harness/cluster.js';
+import { runCliInProcess } from '../harness/in-process-cli.js';
 
 let cluster: LocalCluster;
 let client: SynodClient;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 8 });
+  cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 8, runCli: runCliInProcess });
   ({ client } = cluster);
 });
 
