@@ -19,7 +19,7 @@ module.exports = {
     '/libs/(base|rpc|wire)/src/index\\.ts$': preset.transform[EVERY_SCRIPT],
     ...preset.transform,
   },
-  // Spec files spend a third of their time waiting for leases and elections, so three of them fit on two cores. More
-  // than that only compete for the disk.
-  maxWorkers: Math.min(3, require('node:os').availableParallelism() + 1),
+  // Spec files spend a third of their time or more waiting for leases and elections, so four of them fit on two cores.
+  // More than that only compete for the disk.
+  maxWorkers: Math.min(4, require('node:os').availableParallelism() + 2),
 };
