@@ -1,3 +1,5 @@
+import { SynodClient } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster, until } from '../index.js';
 
 const PERIOD_MS = 1_000;
@@ -47,11 +49,13 @@ describe('cluster (3 coordinators) whose members are paused for 0.7 s of every s
   it('welcomes an agent, and accepts and finishes 100 jobs, if all are paused out of step', async () => {
     for (const [index, id] of cluster.coordinatorIds().entries()) throttle(id, (index * PERIOD_MS) / 3);
     await cluster.startAgent('w1');
+    // How long such a cluster needs depends on the machine, so the client's default deadline may be too short.
+    const client = new SynodClient({ addresses: cluster.addresses, deadlineMs: HANG_LIMIT_MS });
     const runJob = async () => {
-      const { jobId } = await cluster.client.submit({ exec: { command: 'true' }, waitForWorker: true });
-      return cluster.client.wait(jobId);
+      const { jobId } = await client.submit({ exec: { command: 'true' }, waitForWorker: true });
+      return client.wait(jobId);
     };
-    const jobs = await Promise.all(Array.from({ length: 100 }, runJob));
+    const jobs = await Promise.all(Array.from({ length: 100 }, runJob)).finally(() => client.close());
     expect(jobs.filter(({ state }) => state !== 'succeeded')).toEqual([]);
   });
 });
