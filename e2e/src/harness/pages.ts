@@ -46,7 +46,7 @@ export const FOLLOWED = {
     'docs/using/arrays.md',
   ],
   'containers/jobs.spec.ts': ['docs/using/containers.md'],
-  'manual/airflow.release.spec.ts': ['examples/uv-and-dbt/README.md'],
+  'manual/airflow.spec.ts': ['examples/uv-and-dbt/README.md'],
   'manual/pipelines-example.spec.ts': ['examples/pipelines/README.md'],
   'manual/pipeline.spec.ts': ['docs/using/pipeline.md'],
   'manual/troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
