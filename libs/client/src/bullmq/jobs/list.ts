@@ -14,7 +14,7 @@ const PAGE_SIZE = 1_000;
 const MAX_OFFSET = 2 ** 32 - 1;
 
 const COMPLETED = ['succeeded'] as const;
-// The cluster skips to a page quickly only if the list has all the jobs that it counts as failed.
+// The cluster's index of failed jobs includes expired ones. A list skips to a page quickly only if it includes them too.
 const FAILED = ['failed', 'expired'] as const;
 
 /** The cluster's states for each of BullMQ's finished states. */

@@ -170,7 +170,7 @@ async function clean(scope: Scope, type: string, untilMs: number, limit: number)
   const oldest = await deleteWithoutRecord(scope, conditions, limit);
   const listed = await cleanListed(scope, type, untilMs, limit - oldest.length);
   if (listed.length === 0) return oldest;
-  // A job that keeps its record for longer, such as a retried one, hides younger jobs without one until it is gone.
+  // The search for jobs without a record ends at the first job that has one, so it may find more now.
   const hidden = await deleteWithoutRecord(scope, conditions, limit - oldest.length - listed.length);
   return [...oldest, ...listed, ...hidden];
 }
