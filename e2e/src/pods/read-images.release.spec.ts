@@ -65,6 +65,7 @@ describeWithPrograms('synod import cronjobs --read-images (2 real registries, no
     await open.push('neither', { 'linux/amd64': {} });
     await open.push('windows', { 'windows/amd64': { Cmd: ['app.exe'] } });
     await open.push('arm', { 'linux/arm64': { Cmd: ['/arm'] } });
+    await open.push('arm-index', { 'linux/arm64': { Cmd: ['/arm'] }, 'unknown/unknown': {} });
     await open.push('several', {
       'windows/amd64': { Entrypoint: ['app.exe'] },
       'linux/arm64': { Entrypoint: ['/arm'] },
@@ -82,7 +83,7 @@ describeWithPrograms('synod import cronjobs --read-images (2 real registries, no
 
     it('each imported command is the one that the kubelet would run', async () => {
       const cronJobs = [
-        ...['entrypoint', 'cmd', 'both', 'several', 'arm'].map((name) => aCronJob(name, image(name))),
+        ...['entrypoint', 'cmd', 'both', 'several', 'arm', 'arm-index'].map((name) => aCronJob(name, image(name))),
         ...['entrypoint', 'cmd', 'both', 'neither'].map((name) => aCronJob(`${name}-args`, image(name), ARGS)),
         aCronJob('own', image('both'), { command: ['/own'] }),
         aCronJob('pinned', image(`both:gone@${digest}`)),
@@ -104,6 +105,7 @@ describeWithPrograms('synod import cronjobs --read-images (2 real registries, no
         'shop.several': ['/intel'],
         'shop.several-arm': ['/arm'],
         'shop.arm': ['/arm'],
+        'shop.arm-index': ['/arm'],
         'shop.private': ['/private'],
       });
     });

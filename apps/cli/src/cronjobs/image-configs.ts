@@ -4,7 +4,7 @@ import { imageReferenceProblem } from '@synod/contracts';
 import { isFields } from '@synod/job-file';
 import type { CliIo } from '../io/io.js';
 import { shortened } from '../text/shortened.js';
-import { findImageReader, type ImageReader } from './image-readers.js';
+import { findImageReader, type ImageReader, type InstalledReader } from './image-readers.js';
 import { typeErrors } from './manifest.js';
 
 /** What an image says about the process that it starts. */
@@ -26,6 +26,12 @@ interface OciConfig {
   readonly config?: { readonly Entrypoint?: string[]; readonly Cmd?: string[]; readonly WorkingDir?: string };
 }
 
+/** The fields that the import uses of the OCI image index. */
+interface OciIndex {
+  readonly manifests?: readonly { readonly digest?: string; readonly platform?: { readonly os?: string } }[];
+}
+
+const OCI_INDEX = { manifests: [{ digest: 'string', platform: { os: 'string' } }] };
 const OCI_CONFIG = { config: { Entrypoint: ['string'], Cmd: ['string'], WorkingDir: 'string' } };
 export const IMAGE_READ_TIMEOUT_MS = 60_000;
 /** A configuration holds the image's history, and docker prints one for each platform. */
@@ -58,17 +64,35 @@ export class ImageConfigs {
     if (reader === undefined) return { cause: 'none of crane, skopeo and docker is in the PATH; install one of them' };
     this.showProgress(`reading ${image} for linux/${architecture} with ${reader.name}`);
     try {
-      const running = promisify(execFile)(reader.file, reader.argumentsFor(image, architecture), {
-        env: this.env,
-        maxBuffer: MAX_OUTPUT_BYTES,
-        timeout: this.timeoutMs,
-        killSignal: 'SIGKILL',
-      });
-      running.child.stdin?.end();
-      return configIn((await running).stdout, reader, architecture);
+      return configIn(await this.printConfig(reader, image, architecture), reader, architecture);
     } catch (error) {
       return { cause: this.causeOf(error as ExecFileException, reader) };
     }
+  }
+
+  /** crane and skopeo fail for an index that lacks the platform. If that index has only one image, it is read instead. */
+  private async printConfig(reader: InstalledReader, image: string, architecture: string): Promise<string> {
+    try {
+      return await this.run(reader, reader.argumentsFor(image, architecture));
+    } catch (error) {
+      if (reader.indexArgumentsFor === undefined || (error as ExecFileException).killed) throw error;
+      const index = await this.run(reader, reader.indexArgumentsFor(image)).catch(() => '');
+      const digest = onlyImageIn(parseWithoutNulls(index));
+      if (digest === undefined) throw error;
+      return this.run(reader, reader.argumentsFor(`${image.replace(/@.*/, '')}@${digest}`, architecture));
+    }
+  }
+
+  /** Runs the reader, and resolves with its output. */
+  private async run({ file }: InstalledReader, args: readonly string[]): Promise<string> {
+    const running = promisify(execFile)(file, args, {
+      env: this.env,
+      maxBuffer: MAX_OUTPUT_BYTES,
+      timeout: this.timeoutMs,
+      killSignal: 'SIGKILL',
+    });
+    running.child.stdin?.end();
+    return (await running).stdout;
   }
 
   private causeOf({ killed, stderr = '', message }: ExecFileException, { name }: ImageReader): string {
@@ -86,6 +110,14 @@ function configIn(output: string, reader: ImageReader, architecture: string): Im
   if (chosen === undefined) return { cause: `it is only for ${[...new Set(configs.map(platformOf))].join(', ')}` };
   const { Entrypoint = [], Cmd = [], WorkingDir = '' } = chosen.config ?? {};
   return { platform: platformOf(chosen), entrypoint: Entrypoint, cmd: Cmd, workingDir: WorkingDir };
+}
+
+/** Returns the digest of an index's only image. Attestations are listed with the platform `unknown`, and don't count. */
+function onlyImageIn(index: unknown): string | undefined {
+  if (!isFields(index) || typeErrors(index, OCI_INDEX, '').length > 0) return undefined;
+  const { manifests = [] } = index as OciIndex;
+  const images = manifests.filter(({ platform }) => platform?.os !== 'unknown');
+  return images.length === 1 ? images[0]?.digest : undefined;
 }
 
 /** Builders write `null` for a setting that an image lacks. Returns undefined if the text is not JSON. */

@@ -7,15 +7,20 @@ export interface ImageReader {
   readonly name: string;
   /** `image` must be a valid reference, which never looks like a flag. */
   argumentsFor(image: string, architecture: string): string[];
+  /** The arguments that print the image's index. Absent if the program needs no platform to print a configuration. */
+  indexArgumentsFor?(image: string): string[];
   /** Returns the configurations in the program's output, one for each platform. */
   configsIn(output: unknown): unknown[];
 }
+
+export type InstalledReader = ImageReader & { readonly file: string };
 
 /** In the order of preference. Each is told the platform or prints all, so none chooses the platform of this host. */
 const READERS: readonly ImageReader[] = [
   {
     name: 'crane',
     argumentsFor: (image, architecture) => ['config', `--platform=linux/${architecture}`, image],
+    indexArgumentsFor: (image) => ['manifest', image],
     configsIn: (output) => [output],
   },
   {
@@ -25,9 +30,9 @@ const READERS: readonly ImageReader[] = [
       `--override-arch=${architecture}`,
       'inspect',
       '--config',
-      // skopeo refuses a tag beside a digest. Kubernetes ignores such a tag.
-      `docker://${image.replace(/:[^:/@]+@/, '@')}`,
+      skopeoSource(image),
     ],
+    indexArgumentsFor: (image) => ['inspect', '--raw', skopeoSource(image)],
     configsIn: (output) => [output],
   },
   {
@@ -39,8 +44,13 @@ const READERS: readonly ImageReader[] = [
   },
 ];
 
+/** skopeo refuses a tag beside a digest. Kubernetes ignores such a tag. */
+function skopeoSource(image: string): string {
+  return `docker://${image.replace(/:[^:/@]+@/, '@')}`;
+}
+
 /** Returns the first reader that is installed in the folders of a `PATH`, with its file. */
-export function findImageReader(path = ''): (ImageReader & { readonly file: string }) | undefined {
+export function findImageReader(path = ''): InstalledReader | undefined {
   const folders = path.split(delimiter).filter((folder) => folder !== '');
   const extension = process.platform === 'win32' ? '.exe' : '';
   for (const reader of READERS) {

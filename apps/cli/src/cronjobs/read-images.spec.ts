@@ -138,7 +138,7 @@ describe('the programs', () => {
     const { status, commands, stderr } = await importPods([...pods, aPod({ command: ['own'] })]);
     expect({ status, commands }).toEqual({ status: 1, commands: [['serve'], ['serve'], ['own']] });
     expect(stderr.match(/shop\/\d(?= is not imported: .*crane failed: UNAUTHORIZED)/g)).toEqual(['shop/0', 'shop/2']);
-    expect(calls()).toHaveLength(2);
+    expect(calls().filter((call) => call.startsWith('crane config'))).toHaveLength(2);
   });
 
   it.each(['--insecure', '-v', 'oci:/tmp/app', 'docker-daemon:app:1', 'docker://app', 'app --insecure', '$(id)'])(
@@ -198,6 +198,25 @@ describe('platforms', () => {
   it('an image with one architecture is used, and the note names that architecture', async () => {
     install('crane', printing(PLATFORMS['linux/arm64/v8']));
     expect((await importPods([aPod()])).stderr).toContain('shop/0: the command of its image for linux/arm64');
+  });
+
+  it.each([
+    ['crane', 'manifest*'],
+    ['skopeo', '*--raw*'],
+  ])('%s reads the only image of an index that lacks the platform', async (name, indexArguments) => {
+    const image = { digest: DIGEST, platform: { os: 'linux', architecture: 'arm64' } };
+    const attestation = { digest: 'sha256:0', platform: { os: 'unknown', architecture: 'unknown' } };
+    const script = [
+      'case "$*" in',
+      `${indexArguments}) ${printing({ manifests: [image, attestation] })};;`,
+      `*@${DIGEST}) ${printing(PLATFORMS['linux/arm64/v8'])};;`,
+      '*) echo "no child with platform linux/amd64" >&2; exit 1;;',
+      'esac',
+    ];
+    install(name, script.join('\n'));
+    const { commands, stderr } = await importPods([aPod()]);
+    expect(commands).toEqual([['arm']]);
+    expect(stderr).toContain('the command of its image for linux/arm64');
   });
 
   it('an image for Windows is refused', async () => {
