@@ -42,7 +42,7 @@ import { explainingViewOfCaller, schedulesFeature } from './features/schedules/i
 import { Keyring, KEYS_COMPONENT, secretsFeature, secretsKeysFeature } from './features/secrets/index.js';
 import { ssoFeature } from './features/sso/index.js';
 import { statsFeature } from './features/stats/index.js';
-import { taskStoreFeature } from './features/task-store/index.js';
+import { ignoringStoreOutage, taskStoreFeature } from './features/task-store/index.js';
 import type { TaskStoreOptions } from './features/task-store/index.js';
 import { telemetryFeature } from './features/telemetry/index.js';
 import { valuesFeature } from './features/values/index.js';
@@ -135,7 +135,7 @@ export function createFeatures(
     explainingViewOfCaller,
   });
   const { findJob, readChildren } = workflows.exports;
-  const events = kernel.createFeature('events', eventsFeature, { findJob });
+  const events = kernel.createFeature('events', eventsFeature, { findJob: ignoringStoreOutage(findJob) });
   const secretsKeys = kernel.createFeature(KEYS_COMPONENT, secretsKeysFeature, { propose, keyring, transport });
   const { memberKeys } = secretsKeys.exports;
   const secrets = kernel.createFeature('secrets', secretsFeature, { propose, keyring, memberKeys, makesPlainBackups });
@@ -200,7 +200,7 @@ export function createFeatures(
   });
   const notifications = kernel.createFeature('notifications', notificationsFeature, {
     propose,
-    findJob,
+    findJob: ignoringStoreOutage(findJob),
     readChildren,
     memoryBytes: backlog.exports.memoryBytes,
     transport,

@@ -24,7 +24,7 @@ if (missing.length > 0) {
   });
   afterAll(() => Promise.all([redis, ...caches].map((server) => server.dispose())));
 
-  const open = (name: string) => {
+  const open = (name: string, patienceMs = HANG_LIMIT_MS) => {
     const store = openRedisTaskStore({
       url: `redis://127.0.0.1:${String(redis.port)}`,
       followTls: followOutboundTls,
@@ -33,7 +33,7 @@ if (missing.length > 0) {
     });
     const url = `memcached://${caches.map(({ port }) => `127.0.0.1:${String(port)}`).join(',')}`;
     const reads = jest.spyOn(store, 'getRecord');
-    return { store: cacheRecords(store, { url, name, patienceMs: HANG_LIMIT_MS }), reads };
+    return { store: cacheRecords(store, { url, name, patienceMs }), reads };
   };
 
   taskStoreConformance('memcached before redis', async () => {
@@ -78,6 +78,20 @@ if (missing.length > 0) {
     while (store.cacheProblem() !== '' && Date.now() < endsAtMs) await pause(50);
     expect(store.cacheProblem()).toBe('');
     await store.close();
+  });
+
+  test('a server that goes silent is reported, and its records are read from Redis', async () => {
+    const { store } = open('silent', 100);
+    await store.putRecords([{ jobId: 'a', finishedAtMs: Date.now(), bytes: Buffer.from('record') }]);
+    await store.getRecord('a');
+    for (const cache of caches) cache.freeze();
+    try {
+      expect(Buffer.from((await store.getRecord('a')) ?? []).toString()).toBe('record');
+      expect(store.cacheProblem()).toContain('it does not answer in time');
+    } finally {
+      for (const cache of caches) cache.thaw();
+      await store.close();
+    }
   });
 
   test('a record that changed is not read as it was', async () => {

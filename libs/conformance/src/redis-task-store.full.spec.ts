@@ -121,10 +121,11 @@ itself('task store (redis) that is fed', () => {
       { jobId: step, parentId: parent },
       ...items.map((jobId) => ({ jobId, parentId: step })),
     ]);
-    expect([await store.dueJobIds(9, 10), await store.dueJobIds(10, 10)]).toEqual([[], [parent]]);
+    expect(await store.dueRecords(9, { limit: 10 })).toEqual([]);
+    expect(await store.dueRecords(10, { limit: 10 })).toMatchObject([{ jobId: parent }]);
     await store.deleteRecords([parent]);
     expect(await store.listRecords({ limit: 10 })).toMatchObject([{ jobId: kept }]);
-    expect(await store.dueJobIds(10, 10)).toEqual([]);
+    expect(await store.dueRecords(10, { limit: 10 })).toEqual([]);
   });
 
   test('a note gives an existing record the current lifetime', async () => {
@@ -148,6 +149,21 @@ itself('task store (redis) that is fed', () => {
     expect([await store.position(), (await store.stats()).records]).toEqual(['1.0', 4]);
     await server.ask('CONFIG SET maxmemory 0');
     expect(await store.feed(batch(4, 2), '1.0', '2.0')).toBe('2.0');
+  });
+
+  test('a full one refuses a blob whole, but deletes blobs and records, and takes notes about its records', async () => {
+    const server = await start('--maxmemory-policy', 'noeviction');
+    const store = openAt(`127.0.0.1:${String(server.port)}`);
+    await store.feed(batch(0, 3), '', '1.0');
+    await store.putBlob('old', Buffer.from('x'));
+    await server.ask('CONFIG SET maxmemory 1');
+    await expect(store.putBlob('new', Buffer.from('x'))).rejects.toThrow(/full \(maxmemory\)/);
+    await store.deleteBlob('old');
+    await store.putNotes([{ jobId: 'j0', dueAtMs: 1 }]);
+    expect(await store.dueRecords(1, { limit: 10 })).toMatchObject([{ jobId: 'j0' }]);
+    await store.deleteRecords(['j0']);
+    await store.prune({ maxRecords: 1 });
+    expect(await store.stats()).toEqual({ records: 1, blobs: 0, blobBytes: 0 });
   });
 
   test('one that makes room by itself says how much it dropped', async () => {

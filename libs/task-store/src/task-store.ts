@@ -17,15 +17,18 @@ export interface ListedRecord {
   readonly bytes: Uint8Array | undefined;
 }
 
-export interface ListRecordsOptions {
-  /** Lists only jobs created before this job. Pass the last id of the previous page. */
-  readonly beforeJobId?: string;
-  /** In place of `beforeJobId`, lists the jobs with a higher id, oldest first. Every id is higher than the empty text. */
-  readonly afterJobId?: string;
+export interface PageSize {
   /** The maximum number of records to return, from 1 to 10,000. */
   readonly limit: number;
   /** Ends the list with the record that brings it to this size. By default, only `limit` ends it. */
   readonly maxBytes?: number;
+}
+
+export interface ListRecordsOptions extends PageSize {
+  /** Lists only jobs created before this job. Pass the last id of the previous page. */
+  readonly beforeJobId?: string;
+  /** In place of `beforeJobId`, lists the jobs with a higher id, oldest first. Every id is higher than the empty text. */
+  readonly afterJobId?: string;
 }
 
 export interface BlobRange {
@@ -96,7 +99,7 @@ export interface RecordNote {
   readonly jobId: string;
   /** The job's parent. Deleting the parent's record deletes this record too. */
   readonly parentId?: string | undefined;
-  /** When `dueJobIds` starts to return the job, in Unix milliseconds. Undefined means never. */
+  /** When `dueRecords` starts to return the job, in Unix milliseconds. Undefined means never. */
   readonly dueAtMs?: number | undefined;
 }
 
@@ -117,10 +120,13 @@ export interface FedTaskStore extends TaskStore {
    * call.
    */
   feed(records: readonly TaskRecord[], from: string, to: string): Promise<string>;
-  /** Stores notes about records, which need not exist yet. A job's due time replaces its earlier one, and an existing record gets the store's current lifetime. */
+  /**
+   * Stores notes about records, which need not exist yet. A job's due time replaces its earlier one, and an existing
+   * record gets the store's current lifetime. Even a full store takes notes about records that exist.
+   */
   putNotes(notes: readonly RecordNote[]): Promise<void>;
-  /** Returns up to `limit` jobs whose due time is at most `nowMs`. A job stays due until it is deleted or noted again. */
-  dueJobIds(nowMs: number, limit: number): Promise<readonly string[]>;
+  /** Lists the jobs whose due time is at most `nowMs`. A job stays due until it is deleted or noted again. */
+  dueRecords(nowMs: number, size: PageSize): Promise<readonly ListedRecord[]>;
   /**
    * Returns the storage server's policy for evicting keys when memory is full, and how many keys it has evicted since
    * it started. The count includes the keys of other applications on that server.

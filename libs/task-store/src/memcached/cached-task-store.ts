@@ -93,7 +93,7 @@ export function cacheRecords(store: FedTaskStore, { url, name, patienceMs }: Rec
         .join('; '),
     position: () => store.position(),
     putNotes: (notes) => store.putNotes(notes),
-    dueJobIds: (nowMs, limit) => store.dueJobIds(nowMs, limit),
+    dueRecords: (nowMs, size) => store.dueRecords(nowMs, size),
     evictions: () => store.evictions(),
     listRecords: (options) => store.listRecords(options),
     putBlob: (name, source) => store.putBlob(name, source),

@@ -1,43 +1,50 @@
-import type { Cluster, Redis } from 'ioredis';
+import { setTimeout as pause } from 'node:timers/promises';
 import { TaskStoreError } from '../task-store-error.js';
 import { describeRedis } from './redis-address.js';
 import type { RedisAddress } from './redis-address.js';
-import { isConsequence, reasonOf } from './redis-errors.js';
+import type { RedisClients } from './redis-clients.js';
+import { reasonOf } from './redis-errors.js';
+import { RedisSession } from './redis-session.js';
+import type { RedisArgument } from './redis-session.js';
 import type { FollowTls } from './redis-tls.js';
 
-export type RedisArgument = string | number | Buffer;
-
-/** A command fails if it has no reply within this time. */
-const COMMAND_TIMEOUT_MS = 3_000;
-/** The message of ioredis for a command without a reply. */
-const TIMED_OUT = 'Command timed out';
+/** The pause before each new session except the first, which limits the connections to a Redis that is down. */
+const RECONNECT_PAUSE_MS = 100;
+/**
+ * How long a command waits for a new session if the last one has just ended in silence. Requests then learn of the
+ * outage before their own time is up. The silence counts as recent for `RECENT_SILENCE_MS`.
+ */
+const WAIT_AFTER_SILENCE_MS = 500;
+const RECENT_SILENCE_MS = 10_000;
 
 /**
- * A connection to a Redis server, Sentinel group or Cluster. It loads the client library and connects on first use, and
- * reconnects after each failure.
+ * A connection to a Redis server, Sentinel group or Cluster. It loads the client library and connects on first use.
+ * After a connection has failed or gone silent, the next command looks for the current master and connects again.
  */
 export class RedisConnection {
-  private client: Promise<Redis | Cluster> | undefined;
+  private clients: RedisClients | undefined;
+  private session: RedisSession | undefined;
+  private opening: Promise<RedisSession> | undefined;
+  /** Set from a session's end in silence until the next session is open. */
+  private silence: { readonly error: Error; readonly atMs: number } | undefined;
   private isClosed = false;
-  /** The last connection error since Redis was ready or answered a command. */
-  private lastError: Error | undefined;
 
   constructor(
     private readonly address: RedisAddress,
     private readonly followTls: FollowTls,
+    /** Any key of the store. A new session reads it, which in a Cluster tests the node that has the store. */
+    private readonly probeKey: string,
   ) {}
 
   /** Runs a command; string replies are Buffers. Rejects with `unavailable` or `closed`. */
   async call(command: string, ...args: readonly RedisArgument[]): Promise<unknown> {
-    if (this.isClosed)
-      throw new TaskStoreError({ code: 'closed' }, 'The task store is closed. Open it again before using it.');
+    this.refuseIfClosed();
     try {
-      const client = await (this.client ??= this.connect());
-      const reply = await inTime(client.callBuffer(command, [...args]));
-      this.lastError = undefined;
-      return reply;
+      const session = await this.readySession();
+      return await session.call(command, args);
     } catch (error) {
-      const reason = this.explain(error as Error);
+      this.refuseIfClosed();
+      const reason = reasonOf(error as Error);
       throw new TaskStoreError({ code: 'unavailable', reason }, `${describeRedis(this.address)}: ${reason}`, {
         cause: error,
       });
@@ -46,40 +53,35 @@ export class RedisConnection {
 
   async close(): Promise<void> {
     this.isClosed = true;
-    (await this.client?.catch(() => undefined))?.disconnect();
+    this.session?.end();
+    await this.opening?.catch(() => undefined);
   }
 
-  /**
-   * Connects to Redis. After a failure the next call tries again, since the cause (such as a missing TLS file) may be
-   * fixed.
-   */
-  private async connect(): Promise<Redis | Cluster> {
-    try {
-      // Import lazily, so that deployments without Redis don't load the library.
-      const { createClient } = await import('./redis-client.js');
-      const client = createClient(this.address, this.followTls, COMMAND_TIMEOUT_MS, (error) => {
-        if (!isConsequence(error)) this.lastError = error;
-      });
-      client.on('ready', () => (this.lastError = undefined));
-      return client;
-    } catch (error) {
-      this.client = undefined;
-      throw error;
-    }
+  private async readySession(): Promise<RedisSession> {
+    if (this.opening === undefined && this.session?.hasEnded === false) return this.session;
+    const { silence } = this;
+    this.opening ??= this.openSession().finally(() => (this.opening = undefined));
+    if (silence === undefined || performance.now() - silence.atMs > RECENT_SILENCE_MS) return this.opening;
+    const session = await Promise.race([this.opening, pause(WAIT_AFTER_SILENCE_MS, undefined, { ref: false })]);
+    if (session === undefined) throw silence.error;
+    return session;
   }
 
-  /** Names the cause of a command's failure. If the command only ran out of time or retries, that is the connection. */
-  private explain(error: Error): string {
-    const cause = isConsequence(error) ? (this.lastError ?? error) : error;
-    return cause.message === TIMED_OUT ? `no answer within ${String(COMMAND_TIMEOUT_MS)} ms` : reasonOf(cause);
+  /** Resolves when Redis has answered. Unusable TLS files are loaded again next time, since they may have been fixed. */
+  private async openSession(): Promise<RedisSession> {
+    // Import lazily, so that deployments without Redis don't load the library.
+    const { RedisClients } = await import('./redis-clients.js');
+    if (this.session !== undefined) await pause(RECONNECT_PAUSE_MS);
+    this.refuseIfClosed();
+    this.clients ??= new RedisClients(this.address, this.followTls);
+    this.session = new RedisSession(this.clients, (error) => (this.silence = { error, atMs: performance.now() }));
+    await this.session.call('EXISTS', [this.probeKey]);
+    this.silence = undefined;
+    return this.session;
   }
-}
 
-/** Adds a timeout. The timeout of ioredis doesn't cover commands that wait for a connection to a Cluster. */
-function inTime<Value>(answer: Promise<Value>): Promise<Value> {
-  return new Promise((resolve, reject) => {
-    const tooLong = (): void => reject(new Error(TIMED_OUT));
-    const timer = setTimeout(tooLong, COMMAND_TIMEOUT_MS);
-    answer.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
+  private refuseIfClosed(): void {
+    if (this.isClosed)
+      throw new TaskStoreError({ code: 'closed' }, 'The task store is closed. Open it again before using it.');
+  }
 }

@@ -1,4 +1,5 @@
-import { connect, Socket } from 'node:net';
+import { connect } from 'node:net';
+import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { HostAndPort } from '@synod/base';
 import { AbstractConnector } from 'ioredis';
@@ -17,15 +18,17 @@ export interface ConnectorSettings {
   readonly tls: TlsForHost | undefined;
   /** Receives each failure of a socket. ioredis hides some of them, such as those of a Cluster's first connections. */
   readonly onError: (error: Error) => void;
+  /** Receives each socket, before it has connected. */
+  readonly onSocket?: (socket: Socket) => void;
   /** Looks up the master before each connection. Without it, a client connects to its own `host` and `port`. */
-  readonly findMaster?: () => Promise<HostAndPort>;
+  readonly findMaster?: (() => Promise<HostAndPort>) | undefined;
 }
 
 /**
  * Returns the ioredis options that make a client open its sockets through our connector. The library's own connectors
  * use the same TLS options for every host, so they can't send each host its own name.
  */
-export function connectorOptions({ tls, onError, findMaster }: ConnectorSettings): ConnectorOptions {
+export function connectorOptions({ tls, onError, onSocket, findMaster }: ConnectorSettings): ConnectorOptions {
   class Connector extends AbstractConnector {
     private readonly node: HostAndPort;
 
@@ -34,22 +37,22 @@ export function connectorOptions({ tls, onError, findMaster }: ConnectorSettings
       this.node = options as HostAndPort;
     }
 
-    /** Rejects a node that has become a replica since a Sentinel named it. ioredis then connects again. */
+    /** Rejects a node that has become a replica since a Sentinel named it. */
     override check({ role = 'master' }: { readonly role?: string }): boolean {
-      return findMaster === undefined || role === 'master';
+      if (findMaster === undefined || role === 'master') return true;
+      onError(new Error('the Sentinels still name a master that has become a replica'));
+      return false;
     }
 
     async connect(): Promise<Socket> {
       this.connecting = true;
-      const socket = await this.open().catch((error: unknown) => {
-        // ioredis gives up for good when a connector rejects, but tries again when it gets a destroyed socket.
-        this.firstError = error as Error;
-        return new Socket().destroy();
-      });
-      if (this.wasDisconnected()) {
-        socket.destroy();
-        throw new Error('Connection is closed.');
-      }
+      const { host, port } = (await findMaster?.()) ?? this.node;
+      if (this.wasDisconnected()) throw new Error('Connection is closed.');
+      const socket = tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tls(host) });
+      socket.on('error', onError);
+      // ioredis destroys the socket after this listener has run, and reports only "connect ETIMEDOUT".
+      socket.once('timeout', () => onError(timeoutError(socket.connecting)));
+      onSocket?.(socket);
       this.stream = socket;
       return socket;
     }
@@ -62,15 +65,6 @@ export function connectorOptions({ tls, onError, findMaster }: ConnectorSettings
 
     private wasDisconnected(): boolean {
       return !this.connecting;
-    }
-
-    private async open(): Promise<Socket> {
-      const { host, port } = (await findMaster?.()) ?? this.node;
-      const socket = tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tls(host) });
-      socket.on('error', onError);
-      // ioredis destroys the socket after this listener has run, and reports only "connect ETIMEDOUT".
-      socket.once('timeout', () => onError(timeoutError(socket.connecting)));
-      return socket;
     }
   }
   // With `tls` set, ioredis waits for the TLS handshake before it sends anything.

@@ -1,3 +1,5 @@
+export const CLUSTER_NOT_READY = "the Cluster isn't ready: CLUSTER INFO must say cluster_state:ok";
+
 /** Error codes which suggest that the server doesn't speak TLS on this port. */
 const NOT_TLS = new Set([
   'ERR_TLS_HANDSHAKE_TIMEOUT',
@@ -12,10 +14,15 @@ const UNKNOWN_AUTHORITY = new Set([
 ]);
 /** The errors with which ioredis reports only the consequence of an earlier error. */
 const CONSEQUENCES =
-  /^(Connection is closed|Command timed out|Reached the max retries|Failed to refresh slots cache|None of startup nodes|Cluster is disconnect|connect ETIMEDOUT$|timeout$)/;
+  /^(Connection is closed|Command timed out|Too many Cluster redirections.*Connection is closed|Failed to refresh slots cache|None of startup nodes|Cluster is disconnect|connect ETIMEDOUT$|timeout$)/;
 
 export function isConsequence(error: Error): boolean {
   return CONSEQUENCES.test(error.message);
+}
+
+/** True for an error that Redis has sent as its reply, so the connection itself works. */
+export function isReply(error: Error): boolean {
+  return error.name === 'ReplyError';
 }
 
 export function isAccessDenied(error: Error): boolean {
@@ -33,11 +40,12 @@ export function reasonOf(error: NodeJS.ErrnoException): string {
   const { message, cause, code = '' } = error;
   const text = message.replace(/^ERR /, '');
   if (text.includes('OOM ')) {
-    return 'it is full (maxmemory): give it more memory, or keep finished jobs for a shorter time (--history-for)';
+    return "it is full (maxmemory): give it more memory, or keep finished jobs for a shorter time (--history-for, or a queue's retention)";
   }
   if (isAccessDenied(error)) return `it refuses the user of --task-store: ${text}`;
   if (text.startsWith('MOVED')) return 'it belongs to a Redis Cluster: add ?cluster=yes to --task-store';
   if (text.includes('cluster support disabled')) return 'it is no Redis Cluster: remove ?cluster=yes from --task-store';
+  if (text.includes('CLUSTERDOWN')) return CLUSTER_NOT_READY;
   if (isNotTls(error)) return "it doesn't answer the TLS handshake: if this port has no TLS, use redis://";
   if (UNKNOWN_AUTHORITY.has(code)) return `its certificate isn't trusted (${text}): name its authority with ?ca=FILE`;
   if (code.endsWith('ALERT_CERTIFICATE_REQUIRED')) return 'it wants a client certificate: add ?cert=FILE&key=FILE';

@@ -18,21 +18,22 @@ export class Sentinels {
     private readonly masterName: string,
     private readonly address: RedisAddress,
     private readonly tls: TlsForHost | undefined,
-    /** Receives the failures so far, since asking all Sentinels may take longer than a command waits. */
-    private readonly onError: (error: Error) => void,
   ) {
     this.nodes = address.nodes;
   }
 
-  /** Rejects with each Sentinel's reason if none of them names the master. */
-  async findMaster(): Promise<HostAndPort> {
+  /**
+   * Rejects with each Sentinel's reason if none of them names the master. `onError` receives the failures so far, since
+   * asking all Sentinels may take longer than a command waits.
+   */
+  async findMaster(onError: (error: Error) => void): Promise<HostAndPort> {
     const reasons: string[] = [];
     for (const node of this.nodes) {
       try {
         return await this.negotiate(node);
       } catch (error) {
         reasons.push(`Sentinel ${formatAddress(node)}: ${sentinelReason(error as Error)}`);
-        this.onError(new Error(reasons.join('; ')));
+        onError(new Error(reasons.join('; ')));
       }
     }
     throw new Error(reasons.join('; '));

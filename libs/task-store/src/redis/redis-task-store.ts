@@ -7,6 +7,7 @@ import type {
   FedTaskStore,
   ListedRecord,
   ListRecordsOptions,
+  PageSize,
   PruneOptions,
   RecordNote,
   TaskRecord,
@@ -15,9 +16,18 @@ import type {
 import { packRecords } from './pack-records.js';
 import { parseRedisUrl } from './redis-address.js';
 import { RedisConnection } from './redis-connection.js';
-import type { RedisArgument } from './redis-connection.js';
+import type { RedisArgument } from './redis-session.js';
 import type { FollowTls } from './redis-tls.js';
-import { DELETE_RECORDS, FEED, LIST_RECORDS, PRUNE, PUT_BLOB, PUT_NOTES, PUT_RECORDS } from './scripts.js';
+import {
+  DELETE_RECORDS,
+  EVICTION_INFO,
+  FEED,
+  LIST_RECORDS,
+  PRUNE,
+  PUT_BLOB,
+  PUT_NOTES,
+  PUT_RECORDS,
+} from './scripts.js';
 
 export interface RedisTaskStoreOptions {
   /** The URL of the Redis server. `REDIS_URL_FORM` describes the accepted forms. */
@@ -43,17 +53,16 @@ const NEVER = Number.MAX_SAFE_INTEGER;
  * `invalidArgument` for a malformed URL.
  */
 export function openRedisTaskStore(options: RedisTaskStoreOptions): FedTaskStore {
-  return new RedisTaskStore(options, new RedisConnection(parseRedisUrl(options.url), options.followTls));
+  return new RedisTaskStore(options);
 }
 
 class RedisTaskStore implements FedTaskStore {
   readonly #prefix: string;
+  private readonly redis: RedisConnection;
 
-  constructor(
-    private readonly options: RedisTaskStoreOptions,
-    private readonly redis: RedisConnection,
-  ) {
+  constructor(private readonly options: RedisTaskStoreOptions) {
     this.#prefix = `synod:{${options.name}}:`;
+    this.redis = new RedisConnection(parseRedisUrl(options.url), options.followTls, this.#key('position'));
   }
 
   async putRecords(records: readonly TaskRecord[]): Promise<void> {
@@ -83,13 +92,7 @@ class RedisTaskStore implements FedTaskStore {
     if (beforeJobId !== undefined) nameKey(beforeJobId, 'beforeJobId', MAX_JOB_ID_BYTES);
     const end = beforeJobId === undefined ? '+' : `(${beforeJobId}`;
     const range = afterJobId === undefined ? ['ZREVRANGEBYLEX', end, '-'] : ['ZRANGEBYLEX', `(${afterJobId}`, '+'];
-    const found = (await this.#run(LIST_RECORDS, 'jobs', ...range, limit, maxBytes)) as readonly (Buffer | null)[];
-    const listed: ListedRecord[] = [];
-    for (let at = 0; at < found.length; at += 3) {
-      const [jobId = null, finishedAtMs = null, bytes = null] = found.slice(at, at + 3);
-      listed.push({ jobId: textOf(jobId), finishedAtMs: Number(textOf(finishedAtMs)), bytes: bytesOf(bytes) });
-    }
-    return listed;
+    return listedRecordsOf(await this.#run(LIST_RECORDS, 'jobs', ...range, limit, maxBytes));
   }
 
   async deleteRecords(jobIds: readonly string[]): Promise<void> {
@@ -105,9 +108,8 @@ class RedisTaskStore implements FedTaskStore {
     if (rows.length > 0) await this.#run(PUT_NOTES, 'due', this.#keptForMs(), JSON.stringify(rows));
   }
 
-  async dueJobIds(nowMs: number, limit: number): Promise<readonly string[]> {
-    const due = await this.redis.call('ZRANGEBYSCORE', this.#key('due'), '-inf', nowMs, 'LIMIT', 0, limit);
-    return (due as readonly unknown[]).map(textOf);
+  async dueRecords(nowMs: number, { limit, maxBytes = NEVER }: PageSize): Promise<readonly ListedRecord[]> {
+    return listedRecordsOf(await this.#run(LIST_RECORDS, 'due', 'ZRANGEBYSCORE', '-inf', nowMs, limit, maxBytes));
   }
 
   async putBlob(name: string, source: BlobSource): Promise<void> {
@@ -151,7 +153,7 @@ class RedisTaskStore implements FedTaskStore {
   }
 
   async evictions(): Promise<{ readonly policy: string; readonly evictedKeys: number }> {
-    const info = textOf(await this.redis.call('INFO', 'everything'));
+    const info = textOf(await this.#run(EVICTION_INFO, 'position'));
     const valueOf = (name: string): string => new RegExp(`^${name}:(.*?)\\r?$`, 'm').exec(info)?.[1] ?? '';
     return { policy: valueOf('maxmemory_policy'), evictedKeys: Number(valueOf('evicted_keys')) };
   }
@@ -177,6 +179,17 @@ class RedisTaskStore implements FedTaskStore {
     const { keptForMs } = this.options;
     return typeof keptForMs === 'number' ? keptForMs : keptForMs();
   }
+}
+
+/** Reads a reply of `LIST_RECORDS`. */
+function listedRecordsOf(reply: unknown): ListedRecord[] {
+  const fields = reply as readonly (Buffer | null)[];
+  const listed: ListedRecord[] = [];
+  for (let at = 0; at < fields.length; at += 3) {
+    const [jobId = null, finishedAtMs = null, bytes = null] = fields.slice(at, at + 3);
+    listed.push({ jobId: textOf(jobId), finishedAtMs: Number(textOf(finishedAtMs)), bytes: bytesOf(bytes) });
+  }
+  return listed;
 }
 
 function textOf(reply: unknown): string {

@@ -1,5 +1,8 @@
 // Lua scripts for the operations that must be atomic. All keys of a store share one hash tag, so that a Redis Cluster
 // keeps them on one node.
+//
+// A full Redis judges a script by its first write: it refuses the script if that write needs memory, and otherwise lets
+// it finish. So the scripts that make room begin with a deletion or an expiry.
 
 /**
  * A Lua function that stores job records, which arrive in the format of `packRecords`. It also adds each job to two
@@ -43,7 +46,7 @@ return ARGV[3]
 `;
 
 /**
- * Lists job records. For each job, returns its id, its `finishedAtMs` and the encoded record. KEYS: the
+ * Lists job records. For each job, returns its id, its `finishedAtMs` and the encoded record. KEYS: a
  * sorted set of job ids. ARGV: key prefix, the command that reads a range of ids, its start and end, limit, maxBytes.
  */
 export const LIST_RECORDS = `
@@ -63,7 +66,7 @@ return found
 const PUT_BLOB_FUNCTION = `
 local function putBlob(prefix, name, bytes)
   local key = prefix .. 'blob:' .. name
-  redis.call('INCRBY', prefix .. 'blobBytes', #(bytes or '') - redis.call('STRLEN', key))
+  local addedBytes = #(bytes or '') - redis.call('STRLEN', key)
   if bytes then
     redis.call('SET', key, bytes)
     redis.call('ZADD', prefix .. 'blobs', 0, name)
@@ -71,6 +74,7 @@ local function putBlob(prefix, name, bytes)
     redis.call('UNLINK', key)
     redis.call('ZREM', prefix .. 'blobs', name)
   end
+  redis.call('INCRBY', prefix .. 'blobBytes', addedBytes)
 end
 `;
 
@@ -119,6 +123,11 @@ for _, note in ipairs(cjson.decode(ARGV[3])) do
   end
   if dueAtMs == '' then redis.call('ZREM', KEYS[1], id) else redis.call('ZADD', KEYS[1], dueAtMs, id) end
 end
+`;
+
+/** Returns the sections of INFO about evictions. The key in KEYS makes a Cluster ask the node that has the store. */
+export const EVICTION_INFO = `
+return redis.call('INFO', 'memory') .. redis.call('INFO', 'stats')
 `;
 
 /**

@@ -1,9 +1,11 @@
 import { encodeJobJson } from '@synod/contracts';
 import { matchesFilter } from '@synod/jobs';
 import type { JobFilter, JobRecord } from '@synod/jobs';
+import { TaskStoreError } from '@synod/task-store';
 import { aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import { SharedHistory } from './shared-history.js';
+import { ignoringStoreOutage } from './store-outage.js';
 
 /** Returns a function that pages, newest first, through the jobs that were created at these slots. */
 const pagesOf = (slots: readonly number[]) => {
@@ -16,11 +18,15 @@ const sharing = (own: readonly number[], stored: readonly number[], unreachable 
   const ownPages = pagesOf(own);
   const storedPages = pagesOf(stored);
   const answer = <Value>(value: Value): Promise<Value> =>
-    unreachable ? Promise.reject(new Error('unreachable')) : Promise.resolve(value);
+    unreachable
+      ? Promise.reject(new TaskStoreError({ code: 'unavailable', reason: 'no answer' }, 'Redis'))
+      : Promise.resolve(value);
   return new SharedHistory({
     logger: quiet,
     isKept: () => Promise.resolve(true),
     own: {
+      horizon: () =>
+        stored.every((slot) => own.includes(slot)) ? undefined : { completeFromMs: 1, setting: 'historyJobs' },
       list: (filter: JobFilter, before: string | undefined, limit: number): Promise<HistoryPage> => {
         const records = ownPages(before, limit);
         return Promise.resolve({
@@ -89,8 +95,18 @@ describe('history that is shared through a task store', () => {
     expect(await sharing([], [4]).find(jobId)).toBeUndefined();
   });
 
-  it('returns local jobs while the store is unreachable', async () => {
-    const unreachable = sharing([3, 1], [3, 2, 1], true);
-    expect([await all(unreachable, 10), await unreachable.find(ids(2)[0] ?? '')]).toEqual([ids(3, 1), undefined]);
+  it('lists local jobs while the store is unreachable', async () => {
+    expect(await all(sharing([3, 1], [3, 2, 1], true), 10)).toEqual(ids(3, 1));
+  });
+
+  it("doesn't take a job for gone while the store is unreachable, unless the local history is complete", async () => {
+    const [jobId = ''] = ids(2);
+    const incomplete = sharing([3, 1], [3, 2, 1], true);
+    await expect(incomplete.find(jobId)).rejects.toMatchObject({
+      reason: 'TASK_STORE_UNAVAILABLE',
+      message: expect.stringContaining('(no answer)') as string,
+    });
+    expect(await ignoringStoreOutage((id) => incomplete.find(id))(jobId)).toBeUndefined();
+    expect(await sharing([3, 1], [3, 1], true).find(jobId)).toBeUndefined();
   });
 });

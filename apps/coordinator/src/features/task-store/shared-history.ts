@@ -2,15 +2,17 @@ import type { Logger } from '@synod/base';
 import { decodeJobJson, RequestRefusedError } from '@synod/contracts';
 import { estimateBytes, listOrder, matchesFilter, selectsFinishedJobs } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
+import { TaskStoreError } from '@synod/task-store';
 import type { TaskStore } from '@synod/task-store';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
 import { MAX_HELD_BYTES, READ_BATCH_BYTES } from '../../kernel/history/read-sizes.js';
 import type { CountLoaded } from '../../kernel/memory/read-memory.js';
+import { storeOutage } from './store-outage.js';
 
 export interface SharedHistoryModules {
   /** This coordinator's local history. */
-  readonly own: Pick<History, 'list'>;
+  readonly own: Pick<History, 'list' | 'horizon'>;
   readonly store: Pick<TaskStore, 'getRecord' | 'listRecords'>;
   /** False for a job that is deleted or past its retention. The store removes such a job only some time later. */
   readonly isKept: (job: JobRecord) => Promise<boolean>;
@@ -27,19 +29,28 @@ const EMPTY_PAGE: HistoryPage = { records: [], nextBeforeJobId: undefined };
 
 /**
  * Combines the local history with an external task store, which also has finished jobs that this coordinator no longer
- * keeps. While the store is unreachable, only the local jobs are visible.
+ * keeps. While the store is unreachable, lists have only the local jobs.
  */
 export class SharedHistory {
   constructor(private readonly modules: SharedHistoryModules) {}
 
-  /** Looks up a job in the task store. Called for jobs that this coordinator doesn't have. */
+  /**
+   * Looks up a job in the task store. Called for jobs that this coordinator doesn't have. Rejects while the store is
+   * unreachable, unless the local history is complete, so that nobody takes the job for gone.
+   */
   async find(jobId: JobId): Promise<JobRecord | undefined> {
+    const job = await this.read(jobId);
+    return job !== undefined && (await this.modules.isKept(job)) ? job : undefined;
+  }
+
+  private async read(jobId: JobId): Promise<JobRecord | undefined> {
+    const { own, store, logger } = this.modules;
     try {
-      const bytes = await this.modules.store.getRecord(jobId);
-      const job = bytes === undefined ? undefined : decodeJobJson(bytes);
-      return job !== undefined && (await this.modules.isKept(job)) ? job : undefined;
+      const bytes = await store.getRecord(jobId);
+      return bytes === undefined ? undefined : decodeJobJson(bytes);
     } catch (error) {
-      this.modules.logger.warn({ error, jobId }, 'a job could not be looked for in the task store');
+      if (error instanceof TaskStoreError && own.horizon() !== undefined) throw storeOutage(jobId, error);
+      logger.warn({ error, jobId }, 'a job could not be looked for in the task store');
       return undefined;
     }
   }

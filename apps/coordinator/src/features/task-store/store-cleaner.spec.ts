@@ -14,17 +14,23 @@ const DAY_MS = 86_400_000;
 function memoryStore(records: Map<string, JobRecord>): StoreCleanerModules['store'] {
   const dueTimes = new Map<string, number>();
   const blobs = new Map<string, Uint8Array>();
+  const listed = (jobId: string) => {
+    const job = records.get(jobId);
+    return { jobId, finishedAtMs: job?.finishedAtMs ?? 0, bytes: job && encodeJobJson(job) };
+  };
   return {
     deleteRecords: async (jobIds) => jobIds.forEach((jobId) => [records.delete(jobId), dueTimes.delete(jobId)]),
     putNotes: async (notes) => notes.forEach(({ jobId, dueAtMs = Infinity }) => dueTimes.set(jobId, dueAtMs)),
-    dueJobIds: async (nowMs) => [...dueTimes].filter(([, dueAtMs]) => dueAtMs <= nowMs).map(([jobId]) => jobId),
+    dueRecords: async (nowMs) =>
+      [...dueTimes].filter(([, dueAtMs]) => dueAtMs <= nowMs).map(([jobId]) => listed(jobId)),
     listRecords: async ({ beforeJobId }) =>
       [...records.values()]
         .filter(({ jobId }) => beforeJobId === undefined || jobId < beforeJobId)
         .reverse()
-        .map((job) => ({ jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) })),
+        .map(({ jobId }) => listed(jobId)),
     getBlob: async (name) => blobs.get(name),
     putBlob: async (name, bytes) => void blobs.set(name, bytes as Uint8Array),
+    deleteBlob: async (name) => void blobs.delete(name),
   };
 }
 
@@ -99,6 +105,33 @@ describe('the task store', () => {
     const failed = await feed({ state: 'failed', finishedAtMs });
     expect(await storedAfter(5_000)).toEqual([failed]);
     expect([lifetimes().longestMs, recordLifetimes(view, DAY_MS)().longestMs]).toEqual([90 * DAY_MS, DAY_MS]);
+  });
+
+  it('loses a job when its own time ends, though no queue has a retention', async () => {
+    const { feed, storedAfter } = setUp();
+    const job = await feed({ keptForMs: MINUTE_MS });
+    expect(await storedAfter(MINUTE_MS - 2_000)).toEqual([job]);
+    expect(await storedAfter(4_000)).toEqual([]);
+  });
+
+  it('keeps a job that was noted under a shorter retention which lasted only for a moment', async () => {
+    const { keep, feed, storedAfter } = setUp();
+    keep({ keepSucceededMs: DAY_MS });
+    await storedAfter(5_000);
+    keep({ keepSucceededMs: MINUTE_MS });
+    const job = await feed();
+    keep({ keepSucceededMs: DAY_MS });
+    expect(await storedAfter(2 * MINUTE_MS)).toEqual([job]);
+  });
+
+  it("loses a job's earlier outcome if the outcome of its retry expires before it is copied", async () => {
+    const { clock, keep, feed, storedAfter } = setUp();
+    keep({ keepSucceededMs: 0 });
+    const { jobId } = await feed({ state: 'failed' });
+    const finishedAtMs = clock.wallMs();
+    await storedAfter(MINUTE_MS);
+    await feed({ jobId, retriedAtMs: finishedAtMs, finishedAtMs });
+    expect(await storedAfter(2_000)).toEqual([]);
   });
 
   it('follows a change of the retention with the jobs that it already has', async () => {

@@ -3,7 +3,7 @@ import type { Clock, Timers } from '@synod/base';
 import { decodeJobJson } from '@synod/contracts';
 import type { JobId, JobRecord, JobsView } from '@synod/jobs';
 import { TaskStoreError } from '@synod/task-store';
-import type { FedTaskStore } from '@synod/task-store';
+import type { FedTaskStore, RecordNote } from '@synod/task-store';
 import { READ_BATCH_BYTES } from '../../kernel/history/read-sizes.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -13,7 +13,7 @@ import { needsNote, notesOf, retentionEndMs } from './record-notes.js';
 export interface StoreCleanerModules {
   readonly store: Pick<
     FedTaskStore,
-    'deleteRecords' | 'putNotes' | 'dueJobIds' | 'listRecords' | 'getBlob' | 'putBlob'
+    'deleteRecords' | 'putNotes' | 'dueRecords' | 'listRecords' | 'getBlob' | 'putBlob' | 'deleteBlob'
   >;
   readonly view: Pick<JobsView, 'deletions' | 'retentions' | 'job'>;
   readonly isDeleted: (job: JobRecord) => boolean;
@@ -24,9 +24,16 @@ export interface StoreCleanerModules {
   readonly timers: Timers;
 }
 
-/** The blob that says for which settings of the queues all due times in the store were computed. Empty means for none. */
+/** A pass over all records, which gives them the due times of the settings with this fingerprint. */
+interface Scan {
+  readonly fingerprint: string;
+  /** The records from `beforeJobId` on are done. */
+  position: { readonly beforeJobId?: JobId } | 'done';
+}
+
+/** The blob that says for which settings of the queues all due times in the store were computed, if for any. */
 const SETTINGS_BLOB = 'retention';
-const BATCH_SIZE = 500;
+const BATCH = { limit: 500, maxBytes: READ_BATCH_BYTES };
 const CHECK_INTERVAL_MS = 1_000;
 /** The pause between two batches, which leaves the leader and the store time for other work. */
 const BATCH_PAUSE_MS = 20;
@@ -36,6 +43,7 @@ const SHORTEST_STAY_MS = 10_000;
 /**
  * Removes deleted jobs from the task store, and those whose queue's retention has ended. The store knows each record's
  * parent and due time. When the queues' settings change, all records are read once, to give them new due times.
+ * Removal needs no free memory in the store, so a shorter retention makes room in a full one.
  */
 export class StoreCleaner implements LeaderTask {
   readonly runsWhileHeld = true;
@@ -43,8 +51,7 @@ export class StoreCleaner implements LeaderTask {
   private deletedThroughOrder = 0;
   /** The settings for which the due times are right, or are being computed. Undefined until the store has been asked. */
   private retentions: JobsView['retentions'] | undefined;
-  /** Set while the due times are being computed. The records from `beforeJobId` on are done. */
-  private scan: { readonly beforeJobId?: JobId } | undefined;
+  private scan: Scan | undefined;
 
   constructor(private readonly modules: StoreCleanerModules) {
     this.loops = [new LeaderLoop(() => this.clean(), modules)];
@@ -58,32 +65,38 @@ export class StoreCleaner implements LeaderTask {
   /** Returns those of the jobs that belong in the store, after noting there when to delete them. */
   async admit(jobs: readonly JobRecord[]): Promise<readonly JobRecord[]> {
     const { store, view, isDeleted, clock } = this.modules;
+    await this.noticeSettings();
     const lifetimes = this.modules.lifetimes();
     const notes = jobs
       .filter((job) => needsNote(job, view, lifetimes) && !isDeleted(job))
       .flatMap((job) => notesOf(job, view, lifetimes));
     if (notes.length > 0) await store.putNotes(notes);
     const soonMs = clock.wallMs() + SHORTEST_STAY_MS;
-    return jobs.filter((job) => !isDeleted(job) && (retentionEndMs(job, view) ?? Infinity) > soonMs);
+    const stays = (job: JobRecord): boolean => (retentionEndMs(job, view) ?? Infinity) > soonMs;
+    // The store may have a retried job's earlier outcome, which nothing would replace.
+    const outdated = jobs.filter((job) => job.retriedAtMs !== undefined && !stays(job));
+    await store.deleteRecords(outdated.map(({ jobId }) => jobId));
+    return jobs.filter((job) => !isDeleted(job) && stays(job));
   }
 
   private async clean(): Promise<number> {
+    let hasMore = false;
     try {
-      const hasMoreDeleted = await this.removeDeleted();
+      if (await this.removeDeleted()) hasMore = true;
+      if (await this.removeDue()) hasMore = true;
       await this.noticeSettings();
-      const hasMoreDue = this.scan === undefined ? await this.removeDue() : await this.continueScan();
-      return hasMoreDeleted || hasMoreDue ? BATCH_PAUSE_MS : CHECK_INTERVAL_MS;
+      if (await this.continueScan()) hasMore = true;
     } catch (error) {
-      // The feed reports an outage of the store.
-      if (error instanceof TaskStoreError) return CHECK_INTERVAL_MS;
-      throw error;
+      // The feed reports that the store is unreachable or full.
+      if (!(error instanceof TaskStoreError)) throw error;
     }
+    return hasMore ? BATCH_PAUSE_MS : CHECK_INTERVAL_MS;
   }
 
   /** Like the methods below, this does one batch and returns true if more may follow. */
   private async removeDeleted(): Promise<boolean> {
     const { store, view } = this.modules;
-    const deletions = view.deletions.after(this.deletedThroughOrder, BATCH_SIZE);
+    const deletions = view.deletions.after(this.deletedThroughOrder, BATCH.limit);
     const newest = deletions.at(-1);
     if (newest === undefined) return false;
     await store.deleteRecords(deletions.flatMap(({ jobs }) => jobs.map(({ jobId }) => jobId)));
@@ -91,16 +104,23 @@ export class StoreCleaner implements LeaderTask {
     return true;
   }
 
+  /** A due time only says when to look at a record. It may stem from other settings, so the record itself decides. */
   private async removeDue(): Promise<boolean> {
     const { store, view, agingClock } = this.modules;
-    if (view.retentions.size === 0) return false;
-    const dueIds = await store.dueJobIds(agingClock.wallMs(), BATCH_SIZE);
-    if (view.retentions !== this.retentions) return true;
-    // A job in the state may have been retried. It gets a new note when it is copied again, at the latest as it leaves.
-    const inState = new Set(dueIds.filter((jobId) => view.job(jobId) !== undefined));
-    await store.putNotes([...inState].map((jobId) => ({ jobId })));
-    await store.deleteRecords(dueIds.filter((jobId) => !inState.has(jobId)));
-    return dueIds.length === BATCH_SIZE;
+    const nowMs = agingClock.wallMs();
+    const due = await store.dueRecords(nowMs, BATCH);
+    const expiredIds: JobId[] = [];
+    const newNotes: RecordNote[] = [];
+    for (const { jobId, bytes } of due) {
+      // A job in the state may have been retried. It gets a new note when it is copied again, at the latest as it leaves.
+      const notes = view.job(jobId) === undefined ? this.notesOfRecord(bytes) : [{ jobId }];
+      if (notes.every(({ dueAtMs = Infinity }) => dueAtMs <= nowMs)) expiredIds.push(jobId);
+      else newNotes.push(...notes);
+    }
+    await store.deleteRecords(expiredIds);
+    await store.putNotes(newNotes);
+    const dueBytes = due.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
+    return due.length === BATCH.limit || dueBytes >= BATCH.maxBytes;
   }
 
   /** Starts a scan if the due times in the store were not computed for the current settings. */
@@ -108,28 +128,34 @@ export class StoreCleaner implements LeaderTask {
     const { store, view } = this.modules;
     const { retentions } = view;
     if (retentions === this.retentions) return;
-    const lifetimes = this.modules.lifetimes();
-    const stored = Buffer.from((await store.getBlob(SETTINGS_BLOB)) ?? []).toString();
-    const isCurrent = stored === fingerprintOf(retentions, lifetimes);
-    if (!isCurrent && stored !== '') await store.putBlob(SETTINGS_BLOB, Buffer.of());
+    const fingerprint = fingerprintOf(retentions, this.modules.lifetimes());
+    const stored = await store.getBlob(SETTINGS_BLOB);
+    const isCurrent = Buffer.from(stored ?? []).toString() === fingerprint;
+    if (!isCurrent && stored !== undefined) await store.deleteBlob(SETTINGS_BLOB);
     this.retentions = retentions;
-    this.scan = isCurrent || retentions.size === 0 ? undefined : {};
+    this.scan = isCurrent || retentions.size === 0 ? undefined : { fingerprint, position: {} };
   }
 
   private async continueScan(): Promise<boolean> {
     const { store, view } = this.modules;
-    const listed = await store.listRecords({ ...this.scan, limit: BATCH_SIZE, maxBytes: READ_BATCH_BYTES });
-    if (view.retentions !== this.retentions) return true;
+    const { scan } = this;
+    if (scan === undefined || view.retentions !== this.retentions) return false;
+    if (scan.position === 'done') {
+      // A full store refuses this write, which is then tried again after each round of deletions.
+      await store.putBlob(SETTINGS_BLOB, Buffer.from(scan.fingerprint));
+      if (this.scan === scan) this.scan = undefined;
+      return false;
+    }
+    const listed = await store.listRecords({ ...scan.position, ...BATCH });
+    await store.putNotes(listed.flatMap(({ bytes }) => this.notesOfRecord(bytes)));
     const oldest = listed.at(-1);
-    const lifetimes = this.modules.lifetimes();
-    if (oldest === undefined)
-      await store.putBlob(SETTINGS_BLOB, Buffer.from(fingerprintOf(view.retentions, lifetimes)));
-    else
-      await store.putNotes(
-        listed.flatMap(({ bytes }) => (bytes ? notesOf(decodeJobJson(bytes), view, lifetimes) : [])),
-      );
-    this.scan = oldest && { beforeJobId: oldest.jobId };
+    scan.position = oldest === undefined ? 'done' : { beforeJobId: oldest.jobId };
     return true;
+  }
+
+  /** Returns the notes that the current settings give a stored record, or none if the store has dropped the record. */
+  private notesOfRecord(bytes: Uint8Array | undefined): readonly RecordNote[] {
+    return bytes === undefined ? [] : notesOf(decodeJobJson(bytes), this.modules.view, this.modules.lifetimes());
   }
 }
 
