@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import { followChanges } from './live/changes.js';
 import { App } from './shell/app.js';
+import { keepFocus } from './shell/keep-focus.js';
 import { followLinks } from './shell/router.js';
 import { followSignInLinks } from './shell/sign-in-link.js';
 import { finishSignIn } from './shell/single-sign-on.js';
@@ -13,4 +14,5 @@ followTheme();
 rememberTimeZone();
 followLinks();
 followChanges();
+keepFocus();
 render(<App />, document.body.appendChild(document.createElement('div')));

@@ -1,8 +1,9 @@
 import { signal } from '@preact/signals';
 import { current, findCoordinator, isCutOff } from './coordinators.js';
-import { isTransient, Problem, withParameterNames } from './problem.js';
+import { isTransient, Problem } from './problem.js';
 import { limitConcurrency } from './limit-concurrency.js';
 import { withBase } from './public-url.js';
+import { refusalText, type Refusal } from './refusal-text.js';
 
 /**
  * How long a read may go unanswered before the console checks the coordinator's health. A timer is needed because a
@@ -107,6 +108,7 @@ export async function send<Answer>(
   if (response.headers.get('www-authenticate') === 'Bearer' || response.status === 401) needsToken.value = true;
   // An error from a proxy has a different body format than the coordinator's errors.
   const isOurs = response.headers.get('content-type')?.includes('problem+json');
-  const detail = isOurs ? (JSON.parse(text) as { detail: string }).detail : `The answer had status ${response.status}.`;
-  throw new Problem(response.status, withParameterNames(detail));
+  if (!isOurs) throw new Problem(response.status, `The answer had status ${response.status}.`);
+  const refusal = JSON.parse(text) as Refusal;
+  throw new Problem(response.status, refusalText(refusal), refusal.code);
 }

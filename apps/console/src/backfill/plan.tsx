@@ -45,7 +45,7 @@ export function Plan({ dryRun, downstream }: { dryRun: Backfilled; downstream: b
       )}
       {warnings.map((warning) => (
         <p key={warning} class="note warn">
-          {warning}
+          {warning.replace('add --downstream', 'tick “Downstream”')}
         </p>
       ))}
     </>

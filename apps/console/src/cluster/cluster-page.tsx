@@ -9,6 +9,7 @@ import { number, size, spaced } from '../text/format.js';
 import { timeOf } from '../text/times.js';
 import { Backlog } from './backlog.js';
 import { Notifications } from './notifications.js';
+import { isDown } from './health.js';
 import { HealthSummary } from './health-summary.js';
 import { ValueStore } from './value-store.js';
 
@@ -22,7 +23,7 @@ export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
           {error && <p class="muted">Last known state:</p>}
           <div class="cards">
             {data.members.map((member) => (
-              <MemberCard key={member.id} member={member} base={Number(data.base)} />
+              <MemberCard key={member.id} member={member} base={Number(data.base)} hasLeader={!isDown(cluster)} />
             ))}
           </div>
           <Backlog backlog={data.backlog} />
@@ -36,7 +37,7 @@ export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
   );
 }
 
-function MemberCard({ member, base }: { member: Member; base: number }) {
+function MemberCard({ member, base, hasLeader }: { member: Member; base: number; hasLeader: boolean }) {
   const entry = (value: string) => `log entry ${number(Math.max(0, Number(value) - base))}`;
   const { id, role, ballot, snapshot, learner, problem } = member;
   if (role === undefined)
@@ -56,7 +57,7 @@ function MemberCard({ member, base }: { member: Member; base: number }) {
   );
   const actions = (
     <>
-      {role === 'follower' && !learner && may('transferLeadership') && (
+      {hasLeader && role === 'follower' && !learner && !problem && may('transferLeadership') && (
         <DialogButton class="small" dialog={dialog}>
           Make leader
         </DialogButton>

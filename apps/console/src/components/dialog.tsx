@@ -5,6 +5,7 @@ import { messageOf } from '../api/problem.js';
 import { useWork, type Work } from './action.js';
 import { Field, Form } from './fields.js';
 import { Failure } from './layout.js';
+import { Outage } from './outage.js';
 import { showToast } from './toast.js';
 
 const open = signal<VNode | null>(null);
@@ -62,6 +63,7 @@ export function Dialog({ title, confirm, run, isDangerous, children }: Props) {
         <h2 id="dialog-title">{title}</h2>
         {children}
         <div class="stack dialog-end">
+          <Outage />
           <Failure text={error} />
           <div class="row">
             <button type="button" onClick={close}>

@@ -1,4 +1,5 @@
 import { jobFile } from '@synod/job-file/browser';
+import { useContext } from 'preact/hooks';
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
@@ -12,9 +13,12 @@ import { ResubmitDialog } from '../start/resubmit-dialog.js';
 import { hasEnded, stateOf } from '../text/jobs.js';
 import { CancelButton } from './cancel-button.js';
 import { retryJob, showRetriedJob } from './retry-job.js';
+import { isCleanedUp } from './retry-obstacle.js';
+import { RetryContext } from './use-retry.js';
 
 export function JobActions({ job }: { job: Job }) {
   const { jobId, spec, state, revision } = job;
+  const { run } = useContext(RetryContext);
   const at = path`/v1/jobs/${jobId}`;
   const remove = async () => {
     await change('DELETE', `${at}?ifRevision=${revision}`);
@@ -38,11 +42,11 @@ export function JobActions({ job }: { job: Job }) {
     job.waitReason !== 'scheduleRun' &&
     job.waitReason !== 'stoppedHandler' &&
     job.waitReason !== 'uniqueKey';
-  const canRetry = canRunNow || (hasEnded(job) && stateOf(job) !== 'succeeded' && !job.replacedBy);
+  const canRetry = canRunNow || (run !== undefined && stateOf(job) !== 'succeeded' && !isCleanedUp(job));
   return (
     <>
       {canRetry && may('retryJob', spec?.queue) && <RetryButton job={job} />}
-      {spec && !job.parent && may('resubmitJob', spec.queue) && (
+      {spec && !job.parent && !job.filesNotKept && may('resubmitJob', spec.queue) && (
         <DialogButton dialog={<ResubmitDialog job={job} spec={spec} />}>Resubmit</DialogButton>
       )}
       {spec && !spec.wait && <JobFileButton name={jobId} write={() => jobFile(spec)} />}

@@ -33,6 +33,8 @@ import { JobActions } from './job-actions.js';
 import { useJobCrumbs, useParent } from './job-crumbs.js';
 import { runFacts } from './parameter-values.js';
 import { pollFacts } from './poll-facts.js';
+import { RetryNote } from './retry-note.js';
+import { RetryContext, useRetry } from './use-retry.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
   const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], {
@@ -43,17 +45,20 @@ export function JobPage({ jobId }: { jobId: string }) {
   });
   const job = live.data;
   const crumbs = useJobCrumbs(job);
+  const retry = useRetry(job);
   const badge = job && <JobBadges job={job} />;
   return (
-    <Page
-      title={job ? jobTitle(job) : 'Job'}
-      id={job?.jobId ?? jobId}
-      crumbs={crumbs}
-      badge={badge}
-      actions={job && <JobActions job={job} />}
-    >
-      <Loaded from={live}>{(it) => <Details job={it} />}</Loaded>
-    </Page>
+    <RetryContext.Provider value={retry}>
+      <Page
+        title={job ? jobTitle(job) : 'Job'}
+        id={job?.jobId ?? jobId}
+        crumbs={crumbs}
+        badge={badge}
+        actions={job && <JobActions job={job} />}
+      >
+        <Loaded from={live}>{(it) => <Details job={it} />}</Loaded>
+      </Page>
+    </RetryContext.Provider>
   );
 }
 
@@ -98,6 +103,7 @@ function Details({ job }: { job: Job }) {
       {job.markedSucceeded && <p class="note idle">It was marked as succeeded by hand, so it has no result.</p>}
       <CleanUpNote job={job} />
       <OvertakenNote job={job} />
+      <RetryNote job={job} />
       {job.attemptsNotKept && <AttemptsNotKept />}
       {!job.finishedAtMs && job.cancelReason && <p class="note idle">{job.cancelReason}</p>}
       <AwaitedRuns job={job} />

@@ -1,14 +1,14 @@
+import { useContext } from 'preact/hooks';
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
-import { may } from '../api/session.js';
 import type { Job, JournalEntry, Retried } from '../api/types.js';
 import type { Work } from '../components/action.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
 import { Facts, Loaded } from '../components/layout.js';
 import { RESUMES_CLEAN_UP, showRetriedJob } from '../job/retry-job.js';
+import { RetryContext } from '../job/use-retry.js';
 import { useLivePost } from '../live/use-live.js';
 import { number } from '../text/format.js';
-import { hasEnded } from '../text/jobs.js';
 
 const MAX_NAMED = 10;
 
@@ -17,7 +17,8 @@ type JournalCut = { readonly fromEntry: string } | { readonly fresh: true };
 
 /** A button that runs a finished job again from one entry of its journal. */
 export function RetryFromEntry({ job, entry: { name, state } }: { job: Job; entry: JournalEntry }) {
-  if (!canRetry(job) || state === 'kept') return null;
+  const { run } = useContext(RetryContext);
+  if (run === undefined || state === 'kept') return null;
   return (
     <DialogButton
       class={state === 'failed' ? 'small' : 'small gantt-quiet'}
@@ -31,16 +32,13 @@ export function RetryFromEntry({ job, entry: { name, state } }: { job: Job; entr
 
 /** A button that runs a finished job again with an empty journal. */
 export function StartOver({ job }: { job: Job }) {
-  if (!canRetry(job)) return null;
+  const { run } = useContext(RetryContext);
+  if (run === undefined) return null;
   return (
     <DialogButton class="small" dialog={<RetryDialog title="Start over" job={job} cut={{ fresh: true }} />}>
       Start over
     </DialogButton>
   );
-}
-
-function canRetry(job: Job): boolean {
-  return hasEnded(job) && !job.replacedBy && may('retryJob', job.spec?.queue);
 }
 
 function RetryDialog({ title, job, cut }: { title: string; job: Job; cut: JournalCut }) {
@@ -52,7 +50,7 @@ function RetryDialog({ title, job, cut }: { title: string; job: Job; cut: Journa
     showRetriedJob(job);
   };
   return (
-    <Dialog title={title} confirm="Retry the job" isDangerous run={retry}>
+    <Dialog title={title} confirm={plan.data && 'Retry the job'} isDangerous run={retry}>
       <Loaded from={plan}>{(retried) => <RetryPreview retried={retried} />}</Loaded>
       <p>The steps that run again get new keys, so other systems repeat their effects, such as a payment.</p>
     </Dialog>

@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { withBase } from '../api/public-url.js';
+import { may } from '../api/session.js';
 import type { Limit, QueueKeyList } from '../api/types.js';
 import { Field, useDebounced } from '../components/fields.js';
 import { Card, Loaded } from '../components/layout.js';
@@ -69,6 +70,9 @@ export function KeyCards({ scope, limits }: Props) {
               </>
             )}
           </Loaded>
+          {scope.kind === 'queue' && may('resetQueue', scope.name) && (
+            <small>The queue can be reset only after these keys are resumed, and their own limits are removed.</small>
+          )}
         </Card>
       )}
     </>

@@ -6,6 +6,15 @@ import { useLive, type Live } from '../live/use-live.js';
 
 const PAGE_SIZE = 20;
 
+/** Whether any key of a queue has a pause or its own limits. Undefined until that is known. */
+export function useHasConfiguredKeys(scope: Scope): boolean | undefined {
+  // A queue stores settings for its keys only while it has `maxRunningPerKey`.
+  const storesKeys = scope.maxRunningPerKey !== undefined;
+  const url = withQuery(`${apiPathOf(scope)}/keys`, { pageSize: 1 });
+  const { data } = useLive<QueueKeyList>(storesKeys ? url : undefined, ['queues'], { idleMs: 10_000 });
+  return storesKeys ? data && data.configured.length > 0 : false;
+}
+
 /** Loads one page of a scope's keys. An undefined `pageToken` loads nothing. */
 export function useKeys(scope: Scope, search: string, pageToken: string | undefined): Live<QueueKeyList> {
   const url = withQuery(`${apiPathOf(scope)}/keys`, { search, pageSize: PAGE_SIZE, pageToken });

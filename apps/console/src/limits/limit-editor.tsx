@@ -1,5 +1,5 @@
 import { path } from '../api/paths.js';
-import { change } from '../api/requests.js';
+import { saveDefinition } from '../api/save.js';
 import type { Limit } from '../api/types.js';
 import { Dialog } from '../components/dialog.js';
 import { Field, useFields } from '../components/fields.js';
@@ -18,7 +18,7 @@ export function LimitEditor({ limit }: { limit?: Limit }) {
   const save = async () => {
     const queues = form.queues.split(/[\s,]+/).filter(Boolean);
     const settings = { queues, ...editedLimits(before, form) };
-    await change('PUT', path`/v1/limits/${form.name}`, { settings, ifRevision: limit?.revision ?? 0 });
+    await saveDefinition({ kind: 'limit', name: form.name, revision: limit?.revision }, { settings });
     navigate(path`/limits/${form.name}`);
     return `${form.name} is saved.`;
   };

@@ -1,5 +1,5 @@
 import { path } from '../api/paths.js';
-import { change } from '../api/requests.js';
+import { saveDefinition } from '../api/save.js';
 import type { Queue } from '../api/types.js';
 import { Dialog } from '../components/dialog.js';
 import { Field, Select, useFields } from '../components/fields.js';
@@ -40,7 +40,7 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
       // Placement options belong to one policy, so clear them when the policy changes.
       ...(placement !== before?.placement && { placement, placementOptions: undefined }),
     };
-    await change('PUT', path`/v1/queues/${form.name}`, { settings, ifRevision: queue?.revision ?? 0 });
+    await saveDefinition({ kind: 'queue', name: form.name, revision: queue?.revision }, { settings });
     navigate(path`/queues/${form.name}`);
     return `${form.name} is saved.`;
   };

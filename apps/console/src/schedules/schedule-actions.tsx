@@ -12,7 +12,8 @@ import { RunNowDialog } from '../start/run-now-dialog.js';
 import { outcomeOfChange, type ScheduleChange } from './change-outcome.js';
 import { ScheduleEditor } from './schedule-editor.js';
 
-export function ScheduleActions({ schedule }: { schedule: Schedule }) {
+/** `isAwaited` is true if other schedules wait for this schedule's runs. */
+export function ScheduleActions({ schedule, isAwaited }: { schedule: Schedule; isAwaited: boolean }) {
   const { scheduleId, paused, revision } = schedule;
   const at = path`/v1/schedules/${scheduleId}`;
   const can = (verb: string) => may(`${verb}Schedule`, schedule.spec?.job?.queue);
@@ -46,7 +47,7 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
       {mayBackfill(schedule) && <DialogButton dialog={<BackfillDialog schedule={schedule} />}>Backfill</DialogButton>}
       {can('set') && <DialogButton dialog={<ScheduleEditor schedule={schedule} />}>Edit</DialogButton>}
       <JobFileButton name={scheduleId} write={() => scheduleFile(schedule)} />
-      {can('delete') && (
+      {can('delete') && !isAwaited && (
         <DialogButton class="bad" dialog={deleteDialog}>
           Delete
         </DialogButton>

@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import { path } from '../api/paths.js';
 import { messageOf } from '../api/problem.js';
-import { change } from '../api/requests.js';
+import { saveDefinition } from '../api/save.js';
 import { caller } from '../api/session.js';
 import type { Schedule } from '../api/types.js';
 import { Dialog } from '../components/dialog.js';
@@ -24,11 +24,10 @@ export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
   const [form, bind] = useFields({ ...formOf(schedule?.spec), name: schedule?.scheduleId ?? '' });
   const save = async () => {
     const origin = { submitter: `${caller.value?.token?.name ?? 'somebody'} in the console`, file: schedule?.file };
-    const answer = await change<ScheduleChange>('PUT', path`/v1/schedules/${form.name}`, {
-      spec: specOf(form, schedule?.spec),
-      ifRevision: schedule?.revision ?? 0,
-      ...origin,
-    });
+    const answer = await saveDefinition<ScheduleChange>(
+      { kind: 'schedule', name: form.name, revision: schedule?.revision },
+      { spec: specOf(form, schedule?.spec), ...origin },
+    );
     navigate(path`/schedules/${form.name}`);
     return outcomeOfChange(`${form.name} is saved.`, answer);
   };

@@ -1,4 +1,5 @@
 import { path } from '../api/paths.js';
+import { may } from '../api/session.js';
 import type { Dependents, Schedule } from '../api/types.js';
 import { Calendar } from '../calendar/calendar.js';
 import { useLive } from '../live/use-live.js';
@@ -8,6 +9,7 @@ import { TaskLine } from '../components/task-line.js';
 import { RunHistory } from '../runs/run-history.js';
 import { useRuns } from '../runs/use-runs.js';
 import { graphLink } from '../schedule-graph/schedule-graph.js';
+import { counted } from '../text/format.js';
 import { timeOf } from '../text/times.js';
 import { DefinitionCard } from '../workflow/definition-graph.js';
 import { Ledger } from './ledger.js';
@@ -18,7 +20,9 @@ import { hasRun, statusOf } from './schedule-text.js';
 
 export function SchedulePage({ scheduleId }: { scheduleId: string }) {
   const live = useLive<Schedule>(path`/v1/schedules/${scheduleId}`, ['schedules']);
-  const dependents = useLive<Dependents>(path`/v1/schedules/${scheduleId}/dependents`, []).data?.scheduleIds ?? [];
+  const { scheduleIds: dependents = [], hiddenSchedules = 0 } =
+    useLive<Dependents>(path`/v1/schedules/${scheduleId}/dependents`, []).data ?? {};
+  const awaitedBy = dependents.filter((id) => id !== scheduleId).length + hiddenSchedules;
   const isInGraph = dependents.length > 0 || Boolean(live.data?.waitsFor?.length);
   const actions = live.data && (
     <>
@@ -27,7 +31,7 @@ export function SchedulePage({ scheduleId }: { scheduleId: string }) {
           Graph
         </a>
       )}
-      <ScheduleActions schedule={live.data} />
+      <ScheduleActions schedule={live.data} isAwaited={awaitedBy > 0} />
     </>
   );
   return (
@@ -37,6 +41,9 @@ export function SchedulePage({ scheduleId }: { scheduleId: string }) {
       badge={live.data && <Badge word={statusOf(live.data)} />}
       actions={actions}
     >
+      {live.data && awaitedBy > 0 && may('deleteSchedule', live.data.spec?.job?.queue) && (
+        <p class="muted">It is awaited by {counted(awaitedBy, 'other schedule')}, so it can’t be deleted.</p>
+      )}
       <Loaded from={live}>{(it) => <Details schedule={it} isInGraph={isInGraph} />}</Loaded>
     </Page>
   );

@@ -8,7 +8,6 @@ import type { Caller, Cluster } from '../api/types.js';
 import { ApprovalsPage } from '../approvals/approvals-page.js';
 import { ClusterPage } from '../cluster/cluster-page.js';
 import { isDown } from '../cluster/health.js';
-import { HealthSummary } from '../cluster/health-summary.js';
 import { JobPage } from '../job/job-page.js';
 import { JobsPage } from '../jobs/jobs-page.js';
 import { LimitPage } from '../limits/limit-page.js';
@@ -17,6 +16,7 @@ import { useLive, type Live } from '../live/use-live.js';
 import { OverviewPage } from '../overview/overview-page.js';
 import { closeDialog, OpenDialog } from '../components/dialog.js';
 import { Page } from '../components/layout.js';
+import { IsClusterDown } from '../components/outage.js';
 import { Toast } from '../components/toast.js';
 import { PlacementPage } from '../placement/placement-page.js';
 import { QueuePage } from '../queues/queue-page.js';
@@ -25,7 +25,7 @@ import { SchedulePage } from '../schedules/schedule-page.js';
 import { SchedulesPage } from '../schedules/schedules-page.js';
 import { SubmitPage } from '../start/submit-page.js';
 import { WorkersPage } from '../workers/workers-page.js';
-import { CutOff, Footer, Header } from './frame.js';
+import { Footer, Header, OutageBanner } from './frame.js';
 import { address } from './router.js';
 import { SignIn } from './sign-in.js';
 
@@ -41,17 +41,16 @@ function Console() {
   useLive('me', [], { idleMs: 60_000, load: async (stop) => (caller.value = await read<Caller>('/v1/me', stop)) });
   useEffect(() => closeDialog, [pathname]);
   return (
-    <>
+    <IsClusterDown.Provider value={isDown(cluster)}>
       <Header cluster={cluster} />
       <main id="content">
-        <CutOff />
-        {isDown(cluster) && !['/', '/cluster'].includes(pathname) && <HealthSummary cluster={cluster} />}
+        <OutageBanner />
         <Guarded key={pathname} pathname={pathname} cluster={cluster} />
         <OpenDialog />
         <Toast />
       </main>
       <Footer />
-    </>
+    </IsClusterDown.Provider>
   );
 }
 

@@ -6,6 +6,7 @@ import { alarmOf } from '../cluster/health.js';
 import { isPaused, isStreaming } from '../live/changes.js';
 import { Action } from '../components/action.js';
 import { Choice } from '../components/fields.js';
+import { Outage } from '../components/outage.js';
 import type { Live } from '../live/use-live.js';
 import { address } from './router.js';
 import { theme, THEMES } from './theme.js';
@@ -96,22 +97,21 @@ function Person() {
 }
 
 /**
- * The banner that is shown when no coordinator responds. It has a link to the console on each coordinator. This page
- * may send requests only to the coordinators that were members when the page loaded. Following a link is therefore the
- * only way to reach a coordinator that joined later.
+ * The banner that stays at the top of the window during an outage. If no coordinator responds, it has a link to the
+ * console on each coordinator. This page may send requests only to the coordinators that were members when the page
+ * loaded. Following a link is therefore the only way to reach a coordinator that joined later.
  */
-export function CutOff() {
-  if (!isCutOff.value) return null;
+export function OutageBanner() {
   const { pathname, search } = address.value;
+  if (!isCutOff.value) return <Outage>{pathname !== '/cluster' && <a href={withBase('/cluster')}>See why</a>}</Outage>;
   return (
-    <p class="note bad row" role="alert">
-      No coordinator answers, so what you see may be old. The page keeps trying.
+    <Outage>
       {[...origins.value].map(([id, origin]) => (
         <a key={id} href={origin + withBase(pathname) + search}>
           Open at {id}
         </a>
       ))}
-    </p>
+    </Outage>
   );
 }
 

@@ -26,9 +26,9 @@ export function FilePreview({ file, onSubmitted }: { file: CheckedFile; onSubmit
   const jobs = file.jobs.map((job) => withValues(job, parameters.values, parameters.edited));
   const submit = useWork(async () => onSubmitted(await submitFile({ ...file, jobs })));
   const shown = jobs.slice(0, MAX_SHOWN_JOBS);
-  // The plan only adds hints. It fails while a parameter's value is invalid, which submitting reports.
+  // The plan fails while a parameter's value is invalid, which submitting reports.
   const plan = useLivePost<JobPlan>('/v1/jobs:plan', useDebounced(shown.length > 0 ? { specs: shown } : undefined));
-  const refusals = refusalsOf(file);
+  const refusals = [...refusalsOf(file), ...plannedRefusals(file, plan.data)];
   return (
     <Card title={refusals.length === 0 ? 'Ready to submit' : 'This file can’t be submitted'}>
       <Form class="stack" submit={() => refusals.length === 0 && submit.start()}>
@@ -81,6 +81,14 @@ function refusalsOf({ changes, jobs }: CheckedFile): string[] {
       .filter((queue) => !may('submitJobs', queue))
       .map((queue) => `Your token can’t submit to the queue ${queue}.`),
   ];
+}
+
+/** The plan knows neither the file's own definitions nor its idempotency key, and either may get its jobs accepted. */
+function plannedRefusals({ definitions, idempotencyKey }: CheckedFile, plan: JobPlan | undefined): string[] {
+  const isRefused = plan?.jobs.some(({ outcome }) => outcome === 'refused');
+  return isRefused && definitions.length === 0 && idempotencyKey === ''
+    ? ['The cluster would refuse it. When the cause above is gone, check the file again.']
+    : [];
 }
 
 function DefinitionItem({ change: { kind, name, action, before, warnings } }: { change: DefinitionChange }) {

@@ -1,26 +1,24 @@
+import { useContext } from 'preact/hooks';
 import { path } from '../api/paths.js';
 import { isTransient } from '../api/problem.js';
 import { change, read } from '../api/requests.js';
-import { may } from '../api/session.js';
 import type { Job, Step } from '../api/types.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
 import { showRetriedJob } from '../job/retry-job.js';
+import { RetryContext } from '../job/use-retry.js';
 import { useLive } from '../live/use-live.js';
 import { addressOf } from '../text/job-title.js';
-import { hasEnded } from '../text/jobs.js';
 
 const MAX_OFFERED = 5;
 
 /** Offers to go on after each failed step of a finished workflow, for a step that somebody has done by hand. */
 export function MarkSucceeded({ job }: { job: Job }) {
-  const steps = job.replacedBy ? [] : (job.parts?.steps ?? []);
-  const failed = steps.filter(({ state }) => state === 'failed');
+  const { run } = useContext(RetryContext);
+  const failed = (job.parts?.steps ?? []).filter(({ state }) => state === 'failed');
   // The steps of a nested workflow are marked in a retry of the whole run, where they are named by their paths.
   const [runId = '', ...within] = addressOf(job).split('.');
   const pathOf = ({ name }: Step) => [...within, name].join('.');
-  const outer = useLive<Job>(job.parent && failed.length > 0 ? path`/v1/jobs/${runId}` : undefined, ['jobs']);
-  const run = job.parent ? outer.data : job;
-  const mayMark = failed.length > 0 && run && hasEnded(run) && may('retryJob', run.spec?.queue);
+  const mayMark = failed.length > 0 && run !== undefined;
   const { data: markable } = useLive(mayMark ? `markable ${job.jobId} ${run.revision}` : undefined, [], {
     idleMs: Infinity,
     load: (stop) => markableSteps(runId, failed.slice(0, MAX_OFFERED).map(pathOf), stop),

@@ -1,9 +1,12 @@
-import { may } from '../api/session.js';
+import { useContext } from 'preact/hooks';
+import { path } from '../api/paths.js';
 import type { Job, Step } from '../api/types.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
+import { Failure } from '../components/layout.js';
 import { retryJob, showRetriedJob } from '../job/retry-job.js';
+import { RetryContext } from '../job/use-retry.js';
+import { useDryRun } from '../live/use-dry-run.js';
 import { counted, number } from '../text/format.js';
-import { hasEnded } from '../text/jobs.js';
 import { downstreamOf } from './step-graph.js';
 
 const MAX_NAMED = 10;
@@ -16,7 +19,8 @@ interface Props {
 /** A button that runs a finished workflow again from one step. It is absent for a step whose turn never came. */
 export function RetryFromStep({ job, step }: Props) {
   const hadTurn = step.jobId !== '' || step.state === 'failed';
-  if (!hasEnded(job) || job.replacedBy || !hadTurn || !may('retryJob', job.spec?.queue)) return null;
+  const { run } = useContext(RetryContext);
+  if (run === undefined || !hadTurn) return null;
   return (
     <DialogButton
       class={step.state === 'failed' ? 'small' : 'small gantt-quiet'}
@@ -31,13 +35,15 @@ export function RetryFromStep({ job, step }: Props) {
 function RetryDialog({ job, step: { name } }: Props) {
   const { jobId, parent, parts } = job;
   const later = downstreamOf(parts?.steps ?? [], name);
+  const dryRun = useDryRun(path`/v1/jobs/${`${jobId}.${name}`}:retry`, { failedItemsOnly: true });
+  const confirm = dryRun.data === undefined ? undefined : `Retry ${counted(later.length + 1, 'step')}`;
   const retry = async () => {
     const note = await retryJob(`${jobId}.${name}`);
     showRetriedJob(job);
     return note;
   };
   return (
-    <Dialog title={`Retry from ${name}`} confirm={`Retry ${counted(later.length + 1, 'step')}`} run={retry}>
+    <Dialog title={`Retry from ${name}`} confirm={confirm} run={retry}>
       <p>
         <code>{name}</code> runs again.
       </p>
@@ -52,6 +58,7 @@ function RetryDialog({ job, step: { name } }: Props) {
         All other steps keep their outcomes and results. If the step has items or inner steps and some failed, only
         those run again.
       </p>
+      <Failure text={dryRun.error} />
     </Dialog>
   );
 }
