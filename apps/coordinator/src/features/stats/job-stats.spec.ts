@@ -88,6 +88,13 @@ describe('statistics', () => {
     expect(Math.max(Math.abs(Number(p50Ms) / 5_000 - 1), Math.abs(Number(p95Ms) / 9_500 - 1))).toBeLessThan(0.1);
   });
 
+  it.each([950, 20_000, 3_600_000])('jobs that each take %i ms have that median, despite a few others', (tookMs) => {
+    const stats = statsOf();
+    stats.ended(Array.from({ length: 100 }, (_, at) => ended(at % 3, 'succeeded', tookMs)));
+    stats.ended([ended(0, 'failed', 0.8 * tookMs), ended(1, 'succeeded', 3 * tookMs)]);
+    expect(stats.read(BY_MINUTE, []).total?.duration).toMatchObject({ p50Ms: tookMs, p95Ms: tookMs });
+  });
+
   it('count each job once, whether it ended before, at or after the time of the loaded state', async () => {
     const later = [ended(1, 'succeeded'), ended(2, 'succeeded')];
     const stats = statsOf([ended(0, 'succeeded'), ...later], [ended(0, 'failed')]);

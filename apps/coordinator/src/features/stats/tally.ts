@@ -4,40 +4,43 @@ import type { JobRecord } from '@synod/jobs';
 import type { WireDurationsInput, WireStatsPointInput } from '@synod/wire';
 import { waitMs } from './job-times.js';
 
-/**
- * Each histogram bucket's upper bound is this factor times the previous bucket's. With 1.2, every value is within 10 %
- * of the middle of its bucket.
- */
-const GROWTH = 1.2;
+/** Each bucket's upper bound is this factor times the previous bucket's, so its values are within 10 % of each other. */
+const GROWTH = 1.1;
 const LOG_GROWTH = Math.log(GROWTH);
 
-/** A histogram of durations with exponential buckets. Histograms can be merged across minutes and queues. */
+/**
+ * A histogram of durations with exponential buckets. Histograms can be merged across minutes and queues. A percentile is
+ * the mean of its bucket, so it is exact for jobs that all take the same time.
+ */
 class Durations {
-  private readonly buckets = new Map<number, number>();
+  // These arrays have one element for each used bucket. A day has tens of thousands of histograms, and an object for
+  // each bucket would take much more memory.
+  private readonly buckets: number[] = [];
+  private readonly counts: number[] = [];
+  private readonly sumsMs: number[] = [];
   private count = 0;
   private sumMs = 0;
   private maxMs = 0;
 
   add(ms: number | undefined): void {
     if (ms === undefined) return;
-    this.fill(ms === 0 ? -1 : Math.round(Math.log(ms) / LOG_GROWTH), 1);
-    this.sumMs += ms;
+    this.fill(ms === 0 ? -1 : Math.round(Math.log(ms) / LOG_GROWTH), 1, ms);
     this.maxMs = Math.max(this.maxMs, ms);
   }
 
   include(other: Durations): void {
-    for (const [bucket, count] of other.buckets) this.fill(bucket, count);
-    this.sumMs += other.sumMs;
+    other.buckets.forEach((bucket, at) => this.fill(bucket, other.counts[at] ?? 0, other.sumsMs[at] ?? 0));
     this.maxMs = Math.max(this.maxMs, other.maxMs);
   }
 
   toWire(): WireDurationsInput | null {
     if (this.count === 0) return null;
-    const rising = [...this.buckets].sort(([left], [right]) => left - right);
+    const rising = this.counts
+      .map((count, at) => ({ count, meanMs: (this.sumsMs[at] ?? 0) / count }))
+      .sort((left, right) => left.meanMs - right.meanMs);
     const percentile = (share: number): number => {
       let seen = 0;
-      const [bucket = -1] = rising.find(([, count]) => (seen += count) >= share * this.count) ?? [];
-      return bucket < 0 ? 0 : Math.min(this.maxMs, Math.round(GROWTH ** bucket));
+      return Math.round(rising.find(({ count }) => (seen += count) >= share * this.count)?.meanMs ?? 0);
     };
     return {
       meanMs: Math.round(this.sumMs / this.count),
@@ -47,9 +50,13 @@ class Durations {
     };
   }
 
-  private fill(bucket: number, count: number): void {
-    this.buckets.set(bucket, (this.buckets.get(bucket) ?? 0) + count);
+  private fill(bucket: number, count: number, sumMs: number): void {
+    let at = this.buckets.indexOf(bucket);
+    if (at < 0) at = this.buckets.push(bucket) - 1;
+    this.counts[at] = (this.counts[at] ?? 0) + count;
+    this.sumsMs[at] = (this.sumsMs[at] ?? 0) + sumMs;
     this.count += count;
+    this.sumMs += sumMs;
   }
 }
 
