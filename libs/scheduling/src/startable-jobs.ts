@@ -6,8 +6,8 @@ import type { JobsView, QueueRecord } from '@synod/jobs';
  */
 export function startableJobs(
   view: Pick<JobsView, 'hold' | 'queueRoom'>,
-  { queue, counts, waitingForKey }: QueueRecord,
+  { queue, counts, beyondKeyRoom }: QueueRecord,
 ): number {
   if (view.hold !== undefined) return 0;
-  return Math.min(counts.ready - waitingForKey, view.queueRoom(queue));
+  return Math.min(counts.ready - beyondKeyRoom, view.queueRoom(queue));
 }

@@ -69,10 +69,9 @@ function Standing({ queue: it, limits }: { queue: Queue; limits: readonly Limit[
         of={{
           Share: it.share !== undefined && <Share {...it} />,
           'Oldest ready': it.oldestReadyMs && roughly(it.oldestReadyMs),
+          'Wait for their key': it.waitingForKey > 0 && `${number(it.waitingForKey)} of the ready jobs`,
           Concurrency: settings?.maxRunning || 'no limit',
-          'Limit per key': settings?.maxRunningPerKey
-            ? `${settings.maxRunningPerKey} at once; ${number(it.waitingForKey)} wait for their key`
-            : 'no limit',
+          'Limit per key': settings?.maxRunningPerKey ? `${settings.maxRunningPerKey} at once` : 'no limit',
           Rate: totalRateText(settings?.rate ?? settings?.defaultRate, it.tokens),
           'Rate per key': keyRate && rateText(keyRate),
           'Named limits': it.limits.length > 0 && (

@@ -193,6 +193,7 @@ describe('settings of a queue', () => {
       counts,
       deadLetters: 14,
       waitingForKey: 1,
+      beyondKeyRoom: 1,
       tokens: 0,
       nextTokenMs: 77,
     });

@@ -59,7 +59,7 @@ export function checkQueues(state: JobsState): void {
 
 /** Counts the queue's ready jobs that the planner is not offered, because they are parked or not indexed yet. */
 export function countWithheld({ jobs }: JobsState, entry: QueueEntry): number {
-  let count = entry.keys?.waiting ?? 0;
+  let count = entry.keys?.parked ?? 0;
   if (entry.unindexed === undefined) return count;
   for (const handle of entry.readyOrActive.ascending()) {
     const job = jobs.store.peek(handle);
@@ -106,6 +106,7 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
   const groups = new Map(keys.groups());
   assert(groups.size === counted.size, 'J11 the groups are those of the jobs', () => queue);
   let waiting = 0;
+  let blocked = 0;
   for (const [key, { active, open, parked }] of counted) {
     const at = () => `${queue} ${key}`;
     const group = groups.get(key);
@@ -124,6 +125,8 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
       );
     }
     waiting += parked.length;
+    blocked += room === 0 ? parked.length : 0;
   }
-  assert(waiting === keys.waiting, 'J11 parked jobs are counted', () => queue);
+  assert(waiting === keys.parked, 'J11 parked jobs are counted', () => queue);
+  assert(blocked === keys.blocked, 'J11 the jobs of keys without room are counted', () => queue);
 }

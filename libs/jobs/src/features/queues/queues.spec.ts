@@ -260,6 +260,19 @@ describe('the rate of a queue', () => {
 });
 
 describe('the limit by key', () => {
+  it('jobs count as waiting for their key only while that key has no room', () => {
+    const driver = begun();
+    setQueue(driver, { maxRunningPerKey: 2 });
+    const jobIds = submit(driver, 5, 'a');
+    const waitingForKey = () => driver.machine.queue('default')?.waitingForKey;
+    assignAll(driver, jobIds.slice(0, 1));
+    expect(waitingForKey()).toBe(0);
+    assignAll(driver, jobIds.slice(1, 2));
+    expect(waitingForKey()).toBe(3);
+    driver.finish('w1', driver.attemptOf(jobIds[0] as string), anEnd('failed'));
+    expect(waitingForKey()).toBe(0);
+  });
+
   it('offers no more jobs of a key than may start, the first in order, and the next when one ends', () => {
     const driver = begun();
     setQueue(driver, { maxRunningPerKey: 2 });
@@ -267,7 +280,7 @@ describe('the limit by key', () => {
     const b = submit(driver, 1, 'b');
     const free = submit(driver, 1);
     expect(readyIds(driver)).toEqual([a[0], a[1], b[0], free[0]]);
-    expect(driver.machine.queue('default')?.waitingForKey).toBe(2);
+    expect(driver.machine.queue('default')?.beyondKeyRoom).toBe(2);
     expect(driver.machine.counts().ready).toBe(6);
     expect(assignAll(driver, [...a, ...b])).toEqual(['assigned', 'assigned', 'keyFull', 'keyFull', 'assigned']);
     expect(readyIds(driver)).toEqual([free[0]]);

@@ -71,7 +71,7 @@ describe('new settings of a queue', () => {
     driver.submitMany(10, { queue: 'other' });
     driver.submitMany(SLICE, { limitKey: 'a' });
     driver.command(setQueue({ maxRunningPerKey: 1 }));
-    expect(driver.machine.queue('default')?.waitingForKey).toBe(SLICE - 1);
+    expect(driver.machine.queue('default')?.beyondKeyRoom).toBe(SLICE - 1);
     expect(driver.sweep()).toBe(0);
   });
 

@@ -108,6 +108,8 @@ export interface QueueRecord extends SetupStatus {
   readonly deadLetters: number;
   /** The number of ready jobs whose `limitKey` has reached a limit or is paused. */
   readonly waitingForKey: number;
+  /** The number of ready jobs that their `limitKey` would hold back if all others started. Includes `waitingForKey`. */
+  readonly beyondKeyRoom: number;
   /** The number of ready jobs whose priority is not 0. Absent if there are none. */
   readonly readyWithPriority?: number;
   /** The number of those jobs for each priority. Absent if there are none, or too many priorities to show. */

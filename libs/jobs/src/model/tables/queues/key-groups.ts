@@ -30,8 +30,10 @@ class KeyGroup {
    * for the group's `limitKey` leave room for.
    */
   readonly open: ReadyList;
-  /** The ready jobs that can't start yet, because this group's `limitKey` has reached a limit or is paused. */
+  /** The group's other ready jobs, which are beyond the room that its `limitKey` has. */
   readonly parked: ReadyList;
+  /** The number of parked jobs if the key had no room when it was last settled, and otherwise 0. */
+  blocked = 0;
 
   constructor(
     readonly key: string,
@@ -65,6 +67,7 @@ export class KeyGroups implements KeyIndex {
   private readonly byKey = new ShardedMap<KeyGroup>();
   readonly classes: JobClasses;
   private parkedCount = 0;
+  private blockedCount = 0;
 
   constructor(
     private readonly queue: GroupedQueue,
@@ -73,9 +76,14 @@ export class KeyGroups implements KeyIndex {
     this.classes = new JobClasses(lists.classIds);
   }
 
-  /** The number of ready jobs in the queue that can't start because their `limitKey` has reached a limit. */
-  get waiting(): number {
+  /** The number of ready jobs in the queue that are beyond the room that their `limitKey` has. */
+  get parked(): number {
     return this.parkedCount;
+  }
+
+  /** The number of parked jobs whose `limitKey` has no room at all, because it has reached a limit or is paused. */
+  get blocked(): number {
+    return this.blockedCount;
   }
 
   /** Whether a ready job can't be assigned, because other jobs use up a limit for its `limitKey`. */
@@ -182,6 +190,9 @@ export class KeyGroups implements KeyIndex {
       }
       this.openFirst(group, this.offered(group, first));
     }
+    const blocked = room === 0 ? parked.size : 0;
+    this.blockedCount += blocked - group.blocked;
+    group.blocked = blocked;
     if (group.isEmpty) this.byKey.delete(key);
     return open.size;
   }
