@@ -185,6 +185,7 @@ const RESULTS = {
   ScheduleDays: { from: 'ListScheduleDaysResponse' },
   ScheduleTime: { optional: ['outdated'] },
   TimeReset: { from: 'ResetTimeResponse' },
+  UncountedRun: {},
   WorkflowCorrection: {},
   StepStatus: {
     optional: [

@@ -44,8 +44,12 @@ export class KeyCalls {
     private readonly rpcs: KeyRpcs,
   ) {}
 
-  async list(owner: string, { search, ...options }: KeysOptions): Promise<QueueKeys> {
-    const query = checked('ListQueueKeysRequest', { search: search ?? '', pageSize: KEYS_PAGE_SIZE });
+  async list(owner: string, { search, paused, ...options }: KeysOptions): Promise<QueueKeys> {
+    const query = checked('ListQueueKeysRequest', {
+      search: search ?? '',
+      paused: paused ?? false,
+      pageSize: KEYS_PAGE_SIZE,
+    });
     const ask = (pageToken: string) =>
       this.calls.patiently(bound(this.rpcs.list, owner, { ...query, pageToken }), options);
     const first = await ask('');

@@ -19,6 +19,8 @@ export interface QueueKeys {
 export interface KeysOptions extends CallOptions {
   /** If set, only the keys that contain this text are listed. Case is ignored. */
   readonly search?: string | undefined;
+  /** If true, only the paused keys are listed, in `configured`. */
+  readonly paused?: boolean | undefined;
 }
 
 /** Checks a limit key, because JavaScript callers are not type-checked. @throws SynodClientError `invalidArgument` */

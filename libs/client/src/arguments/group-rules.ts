@@ -8,7 +8,7 @@ const QUEUE = needed('queue');
 const SCHEDULE_ID = needed('scheduleId');
 const AT_REVISION = { ifRevision: 'number', ...CALL } as const;
 const SCHEDULE_FILTER = options({ prefix: 'string', queue: 'string', handler: 'string', ...CALL });
-const KEYS_OPTIONS = options({ search: 'string', ...CALL });
+const KEYS_OPTIONS = options({ search: 'string', paused: 'boolean', ...CALL });
 const PAUSE = { forMs: 'number', reason: 'string', ...CALL } as const;
 
 /** The rule for the options of a call that affects a whole queue or limit, where a caller may expect to name one key. */

@@ -1097,8 +1097,9 @@ export interface Job {
    */
   readonly removed?: boolean | undefined;
   /**
-   * The item of a step that this job runs for, in one line of at most 60 characters. Unset if the step's payload
-   * is secret, or if the caller may not see the whole run.
+   * The item of a step that this job runs for, in one line of at most 60 characters. An object is shown by the
+   * fields that tell it from the step's other items, such as `customer=acme`. Unset if the step's payload is
+   * secret, or if the caller may not see the whole run.
    */
   readonly item?: string | undefined;
   /**
@@ -1615,7 +1616,10 @@ export interface Queue {
   readonly running: number;
   /** The number of failed or expired jobs that a redrive can retry. Older ones may be in the history. */
   readonly deadLetters: number;
-  /** The number of ready jobs whose `limitKey` has reached a limit or is paused. */
+  /**
+   * The number of ready jobs whose `limitKey` has reached a limit or is paused. While a key has room for one more
+   * job, none of its jobs is counted.
+   */
   readonly waitingForKey: number;
   /**
    * How many more attempts the queue's rate limit allows to start right now. Unset if the queue has no rate
@@ -1999,6 +2003,17 @@ export interface ScheduleDay {
    * outdated. Set only if the request asks for a single day.
    */
   readonly times: readonly ScheduleTime[];
+  /**
+   * How many kept runs of the day have other than the default parameters, by the letters `s`, `f` and `r`. Such
+   * runs don't count for the day, so they are not in `states`, `counts` or `times`.
+   */
+  readonly otherValueCounts: Readonly<Record<string, number>>;
+  /**
+   * The newest 100 kept runs that don't count for the day, earliest time first. Besides those with other
+   * parameters, these are the runs on request on a day with several times. Set only if the request asks for a
+   * single day.
+   */
+  readonly uncountedRuns: readonly UncountedRun[];
 }
 
 export interface ScheduleDays {
@@ -2031,6 +2046,17 @@ export interface TimeReset {
   readonly timeMs: number;
   /** The number of schedules that were ahead of the new time, and now continue from it. */
   readonly schedules: number;
+}
+
+/** A run of a schedule that doesn't count for its day. */
+export interface UncountedRun {
+  readonly jobId: string;
+  /** The time that the run is for, in Unix milliseconds. */
+  readonly nominalMs: number;
+  /** `s`, `f` or `r`, as in ScheduleDay.states. */
+  readonly state: string;
+  /** Why the run doesn't count, such as `region=us` or `on request`. It is meant for people. */
+  readonly reason: string;
 }
 
 /** The names of the steps that a corrected definition changed. */

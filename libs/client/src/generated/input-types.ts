@@ -552,7 +552,8 @@ export interface JobFilter {
   readonly labels?: Readonly<Record<string, string>>;
   /**
    * Only jobs with this text in their command, handler, payload, URL, schedule or a label value. A workflow also
-   * matches by its steps' names, tasks, items and labels. Case-insensitive. Secret values are never searched.
+   * matches by its steps' names, tasks, items and labels, and a child job by the items on the way to it.
+   * Case-insensitive. Secret values are never searched.
    */
   readonly text?: string;
   /** Only jobs that this schedule submitted. */
@@ -576,7 +577,7 @@ export interface JobFilter {
   readonly parent?: string;
   /** If true, selects the steps and array tasks that workers run, in place of their workflows and arrays. */
   readonly childJobs?: boolean;
-  /** If true, selects only the workflow steps and handler jobs that are waiting for a signal. */
+  /** If true, selects only the workflow steps and handler jobs that are waiting for a signal, also in a select. */
   readonly awaitingSignal?: boolean;
   /** Only jobs whose run is for this day, such as 2026-12-20. See Job.date. */
   readonly date?: string;

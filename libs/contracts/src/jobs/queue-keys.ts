@@ -22,6 +22,8 @@ export interface KeyListing {
   readonly pageSize: number;
   readonly afterKey: string;
   readonly search: string;
+  /** Whether only the paused keys are listed. */
+  readonly paused: boolean;
 }
 
 interface InQueue {
@@ -66,6 +68,7 @@ export function readKeyListing(request: Omit<WireListQueueKeysRequest, 'queue'>,
     pageSize: violations.integer('', 'page_size', request.pageSize, PAGE_SIZE_RULE),
     afterKey: violations.text('', 'page_token', request.pageToken, LIMIT_KEY_RULE),
     search: violations.text('', 'search', request.search, LIMIT_KEY_RULE),
+    paused: request.paused,
   };
 }
 

@@ -210,6 +210,7 @@ import type {
   WireTriggerScheduleResponse,
   WireUlimit,
   WireUlimitInput,
+  WireUncountedRun,
   WireUnsentMessage,
   WireUnverifiedDeliveries,
   WireUnverifiedDeliveriesInput,
@@ -2981,6 +2982,8 @@ export interface ReadScheduleDay {
   readonly states: string;
   readonly counts: Readonly<Record<string, number>>;
   readonly times: readonly (ReadScheduleTime)[];
+  readonly otherValueCounts: Readonly<Record<string, number>>;
+  readonly uncountedRuns: readonly (ReadUncountedRun)[];
 }
 
 export function readScheduleDay(wire: WireScheduleDay): ReadScheduleDay {
@@ -2989,6 +2992,8 @@ export function readScheduleDay(wire: WireScheduleDay): ReadScheduleDay {
     states: wire.states,
     counts: wire.counts,
     times: wire.times.map(readScheduleTime),
+    otherValueCounts: wire.otherValueCounts,
+    uncountedRuns: wire.uncountedRuns.map(readUncountedRun),
   };
 }
 
@@ -3005,6 +3010,22 @@ export function readScheduleTime(wire: WireScheduleTime): ReadScheduleTime {
     state: wire.state,
     jobId: wire.jobId || undefined,
     outdated: wire.outdated ? readOutdated(wire.outdated) : undefined,
+  };
+}
+
+export interface ReadUncountedRun {
+  readonly jobId: string;
+  readonly nominalMs: number;
+  readonly state: string;
+  readonly reason: string;
+}
+
+export function readUncountedRun(wire: WireUncountedRun): ReadUncountedRun {
+  return {
+    jobId: wire.jobId,
+    nominalMs: Number(wire.nominalMs),
+    state: wire.state,
+    reason: wire.reason,
   };
 }
 

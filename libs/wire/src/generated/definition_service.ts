@@ -192,6 +192,7 @@ import type { Timing as _synod_v1_Timing, Timing__Output as _synod_v1_Timing__Ou
 import type { TriggerScheduleRequest as _synod_v1_TriggerScheduleRequest, TriggerScheduleRequest__Output as _synod_v1_TriggerScheduleRequest__Output } from './synod/v1/TriggerScheduleRequest.js';
 import type { TriggerScheduleResponse as _synod_v1_TriggerScheduleResponse, TriggerScheduleResponse__Output as _synod_v1_TriggerScheduleResponse__Output } from './synod/v1/TriggerScheduleResponse.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
+import type { UncountedRun as _synod_v1_UncountedRun, UncountedRun__Output as _synod_v1_UncountedRun__Output } from './synod/v1/UncountedRun.js';
 import type { UnsentMessage as _synod_v1_UnsentMessage, UnsentMessage__Output as _synod_v1_UnsentMessage__Output } from './synod/v1/UnsentMessage.js';
 import type { UnverifiedDeliveries as _synod_v1_UnverifiedDeliveries, UnverifiedDeliveries__Output as _synod_v1_UnverifiedDeliveries__Output } from './synod/v1/UnverifiedDeliveries.js';
 import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from './synod/v1/ValueRef.js';
@@ -421,6 +422,7 @@ export interface ProtoGrpcType {
       TriggerScheduleRequest: MessageTypeDefinition<_synod_v1_TriggerScheduleRequest, _synod_v1_TriggerScheduleRequest__Output>
       TriggerScheduleResponse: MessageTypeDefinition<_synod_v1_TriggerScheduleResponse, _synod_v1_TriggerScheduleResponse__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
+      UncountedRun: MessageTypeDefinition<_synod_v1_UncountedRun, _synod_v1_UncountedRun__Output>
       UnsentMessage: MessageTypeDefinition<_synod_v1_UnsentMessage, _synod_v1_UnsentMessage__Output>
       UnverifiedDeliveries: MessageTypeDefinition<_synod_v1_UnverifiedDeliveries, _synod_v1_UnverifiedDeliveries__Output>
       ValueRef: MessageTypeDefinition<_synod_v1_ValueRef, _synod_v1_ValueRef__Output>

@@ -1628,6 +1628,10 @@ const schema: unknown = {
                 "search": {
                   "type": "string",
                   "id": 4
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 5
                 }
               }
             },
@@ -5582,6 +5586,36 @@ const schema: unknown = {
                 "times": {
                   "rule": "repeated",
                   "type": "ScheduleTime",
+                  "id": 4
+                },
+                "otherValueCounts": {
+                  "keyType": "string",
+                  "type": "uint32",
+                  "id": 5
+                },
+                "uncountedRuns": {
+                  "rule": "repeated",
+                  "type": "UncountedRun",
+                  "id": 6
+                }
+              }
+            },
+            "UncountedRun": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "nominalMs": {
+                  "type": "int64",
+                  "id": 2
+                },
+                "state": {
+                  "type": "string",
+                  "id": 3
+                },
+                "reason": {
+                  "type": "string",
                   "id": 4
                 }
               }
@@ -12553,6 +12587,10 @@ const schema: unknown = {
                 "search": {
                   "type": "string",
                   "id": 4
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 5
                 }
               }
             },

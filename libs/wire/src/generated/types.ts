@@ -163,6 +163,7 @@ export type { PlannedRun as WirePlannedRunInput, PlannedRun__Output as WirePlann
 export type { ListScheduleDaysRequest as WireListScheduleDaysRequestInput, ListScheduleDaysRequest__Output as WireListScheduleDaysRequest } from './synod/v1/ListScheduleDaysRequest.js';
 export type { ListScheduleDaysResponse as WireListScheduleDaysResponseInput, ListScheduleDaysResponse__Output as WireListScheduleDaysResponse } from './synod/v1/ListScheduleDaysResponse.js';
 export type { ScheduleDay as WireScheduleDayInput, ScheduleDay__Output as WireScheduleDay } from './synod/v1/ScheduleDay.js';
+export type { UncountedRun as WireUncountedRunInput, UncountedRun__Output as WireUncountedRun } from './synod/v1/UncountedRun.js';
 export type { ScheduleTime as WireScheduleTimeInput, ScheduleTime__Output as WireScheduleTime } from './synod/v1/ScheduleTime.js';
 export type { PreviewScheduleRequest as WirePreviewScheduleRequestInput, PreviewScheduleRequest__Output as WirePreviewScheduleRequest } from './synod/v1/PreviewScheduleRequest.js';
 export type { PreviewScheduleResponse as WirePreviewScheduleResponseInput, PreviewScheduleResponse__Output as WirePreviewScheduleResponse } from './synod/v1/PreviewScheduleResponse.js';

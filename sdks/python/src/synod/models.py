@@ -1116,12 +1116,13 @@ class JobFilter(TypedDict, total=False):
     """Only jobs submitted before this time."""
     text: str
     """Only jobs with this text in their command, handler, payload, URL, schedule or a label value. A
-    workflow also matches by its steps' names, tasks, items and labels. Case-insensitive. Secret values
-    are never searched."""
+    workflow also matches by its steps' names, tasks, items and labels, and a child job by the items on
+    the way to it. Case-insensitive. Secret values are never searched."""
     child_jobs: bool
     """If true, selects the steps and array tasks that workers run, in place of their workflows and arrays."""
     awaiting_signal: bool
-    """If true, selects only the workflow steps and handler jobs that are waiting for a signal."""
+    """If true, selects only the workflow steps and handler jobs that are waiting for a signal, also in a
+    select."""
     date: str
     """Only jobs whose run is for this day, such as 2026-12-20. See Job.date."""
     unique_key: str
@@ -1153,8 +1154,8 @@ class ListOptions(TypedDict, total=False):
     """Only jobs that have all of these labels, with these values."""
     text: str
     """Only jobs with this text in their command, handler, payload, URL, schedule or a label value. A
-    workflow also matches by its steps' names, tasks, items and labels. Case-insensitive. Secret values
-    are never searched."""
+    workflow also matches by its steps' names, tasks, items and labels, and a child job by the items on
+    the way to it. Case-insensitive. Secret values are never searched."""
     schedule: str
     """Only jobs that this schedule submitted."""
     worker: str
@@ -1173,7 +1174,8 @@ class ListOptions(TypedDict, total=False):
     child_jobs: bool
     """If true, selects the steps and array tasks that workers run, in place of their workflows and arrays."""
     awaiting_signal: bool
-    """If true, selects only the workflow steps and handler jobs that are waiting for a signal."""
+    """If true, selects only the workflow steps and handler jobs that are waiting for a signal, also in a
+    select."""
     date: str
     """Only jobs whose run is for this day, such as 2026-12-20. See Job.date."""
     unique_key: str
@@ -1917,7 +1919,8 @@ class Job:
     """Set if the job is no longer kept. It is in no list or count and can't be retried, but it can be
     fetched for at least 30 seconds after its end, so that waiting callers get its outcome."""
     item: str | None = None
-    """The item of a step that this job runs for, in one line of at most 60 characters. Unset if the step's
+    """The item of a step that this job runs for, in one line of at most 60 characters. An object is shown
+    by the fields that tell it from the step's other items, such as `customer=acme`. Unset if the step's
     payload is secret, or if the caller may not see the whole run."""
     display_name: str | None = None
     """For a child job, its name from the outermost job on, followed by the items on the way to it, such as
@@ -2880,7 +2883,8 @@ class Queue:
     dead_letters: int = 0
     """The number of failed or expired jobs that a redrive can retry. Older ones may be in the history."""
     waiting_for_key: int = 0
-    """The number of ready jobs whose limit_key has reached a limit or is paused."""
+    """The number of ready jobs whose limit_key has reached a limit or is paused. While a key has room for
+    one more job, none of its jobs is counted."""
     tokens: int | None = None
     """How many more attempts the queue's rate limit allows to start right now. Unset if the queue has no
     rate limit."""
@@ -3285,6 +3289,13 @@ class ScheduleDay:
     times: Sequence[ScheduleTime] = dataclasses.field(default_factory=list)
     """The day's first 100 times, or in a longer day the first 100 that have failed, or are missing, running
     or outdated. Set only if the request asks for a single day."""
+    other_value_counts: Mapping[str, int] = dataclasses.field(default_factory=dict)
+    """How many kept runs of the day have other than the default parameters, by the letters `s`, `f` and
+    `r`. Such runs don't count for the day, so they are not in `states`, `counts` or `times`."""
+    uncounted_runs: Sequence[UncountedRun] = dataclasses.field(default_factory=list)
+    """The newest 100 kept runs that don't count for the day, earliest time first. Besides those with other
+    parameters, these are the runs on request on a day with several times. Set only if the request asks
+    for a single day."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -3300,6 +3311,19 @@ class ScheduleTime:
     be empty too."""
     outdated: Outdated | None = None
     """Set if that run is outdated."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class UncountedRun:
+    """A run of a schedule that doesn't count for its day."""
+
+    job_id: str = ""
+    nominal: dt.datetime = EPOCH
+    """The time that the run is for."""
+    state: str = ""
+    """`s`, `f` or `r`, as in ScheduleDay.states."""
+    reason: str = ""
+    """Why the run doesn't count, such as `region=us` or `on request`. It is meant for people."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

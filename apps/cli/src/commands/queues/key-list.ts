@@ -15,6 +15,7 @@ import { clientOf, scopeText, type Scope } from './scope.js';
 
 interface KeysFlags extends KeyFlags, WatchFlags {
   readonly search?: string;
+  readonly paused?: boolean;
 }
 
 /** A limit key, or the counts of the jobs that have none. */
@@ -46,14 +47,11 @@ export function defineKeysCommand(command: UsageCommand, session: CliSession, ki
         'what keeps it from starting.',
     )
     .addOption(keyOption('show only this limit key'))
-    .addOption(
-      new Option('--search <text>', 'list only the keys that contain this text, in any case').conflicts('key'),
-    );
+    .addOption(new Option('--search <text>', 'list only the keys that contain this text, in any case').conflicts('key'))
+    .addOption(new Option('--paused', 'list only the paused keys').conflicts('key'));
   addWatchFlag(command).action((name: string, flags: KeysFlags) =>
     watching(session, flags, () =>
-      flags.key === undefined
-        ? showKeys(session, { kind, name }, flags.search)
-        : showKey(session, { kind, name }, flags.key),
+      flags.key === undefined ? showKeys(session, { kind, name }, flags) : showKey(session, { kind, name }, flags.key),
     ),
   );
 }
@@ -64,19 +62,20 @@ async function showKey(session: CliSession, scope: Scope, limitKey: string): Pro
   if (key.partial) notePartial(session, scope);
 }
 
-async function showKeys(session: CliSession, scope: Scope, search: string | undefined): Promise<void> {
-  const keys = await clientOf(session, scope).keys(scope.name, { search });
+async function showKeys(session: CliSession, scope: Scope, flags: KeysFlags): Promise<void> {
+  const keys = await clientOf(session, scope).keys(scope.name, { search: flags.search, paused: flags.paused });
   if (session.structured) await session.print(session.document(keys));
-  else await showTable(session, scope, keys, search);
+  else await showTable(session, scope, keys, flags);
   if (keys.partial) notePartial(session, scope);
 }
 
-async function showTable(session: CliSession, scope: Scope, keys: QueueKeys, search?: string): Promise<void> {
+async function showTable(session: CliSession, scope: Scope, keys: QueueKeys, flags: KeysFlags): Promise<void> {
+  const { search, paused } = flags;
   const rows = rowsOf(keys);
   const { withoutKey = { ready: 0, running: 0 } } = keys;
-  const keyless = search || withoutKey.ready + withoutKey.running === 0 ? [] : [withoutKey];
+  const keyless = search || paused || withoutKey.ready + withoutKey.running === 0 ? [] : [withoutKey];
   const which = search ? `${scopeText(scope)} that contains ${shellWord(search)}` : scopeText(scope);
-  const whenEmpty = `no limit key of ${which} has ready or running jobs, its own limits or a pause`;
+  const whenEmpty = `no limit key of ${which} ${paused ? 'is paused' : 'has ready or running jobs, its own limits or a pause'}`;
   await session.showList([...rows.slice(0, MAX_ROWS), ...keyless], columnsOf(scope), whenEmpty);
   if (rows.length <= MAX_ROWS) return;
   const leftOut = counted(rows.length - MAX_ROWS, 'more key is', 'more keys are');

@@ -35,7 +35,7 @@ export function limitKeyRpcs(modules: LimitKeyModules) {
         method: 'GET',
         path: '/v1/limits/{name}/keys',
         summary: 'List the busiest limit keys of a named limit, and those with their own limits or a pause',
-        inQuery: ['pageSize', 'pageToken', 'search'],
+        inQuery: ['pageSize', 'pageToken', 'search', 'paused'],
         problems: [404],
       },
       handler: unary(async (request, call) => {

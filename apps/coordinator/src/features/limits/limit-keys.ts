@@ -1,4 +1,4 @@
-import type { JobCounts, JobsView, KeyLoad, LimitRecord, StartBlock } from '@synod/jobs';
+import type { JobCounts, JobsView, KeyLoad, LimitRecord, QueueKeyRecord, StartBlock } from '@synod/jobs';
 import { writeQueueKey } from '@synod/wire';
 import type { WireQueueKeyInput } from '@synod/wire';
 import { findBusiest } from '../queues/index.js';
@@ -45,6 +45,10 @@ export class LimitKeys implements ListedKeys {
 
   configured(): Iterable<string> {
     return this.view.limits.keys.configured(this.name);
+  }
+
+  settingsOf(limitKey: string): QueueKeyRecord {
+    return this.view.limits.keys.get(this.name, limitKey);
   }
 
   toWire(limitKey: string): WireQueueKeyInput {

@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { KeyListing } from '@synod/contracts';
 import { KEY_SHARDS } from '@synod/jobs';
-import type { JobCounts, KeyLoad } from '@synod/jobs';
+import type { JobCounts, KeyLoad, QueueKeyRecord } from '@synod/jobs';
 import type { WireQueueKeyInput } from '@synod/wire';
 import type { History } from '../../kernel/history/history.js';
 
@@ -18,12 +18,13 @@ export interface ListedKeys {
   busiest(limit: number, matches: KeyFilter): Promise<KeyLoad[]>;
   /** Yields the keys that have settings, in order. */
   configured(): Iterable<string>;
+  settingsOf(limitKey: string): Pick<QueueKeyRecord, 'paused' | 'pausedUntilMs'>;
   toWire(limitKey: string): WireQueueKeyInput;
 }
 
 /** Returns one page of a listing of keys. */
 export async function listKeys(keys: ListedKeys, listing: KeyListing, timeSlices: History['timeSlices']) {
-  const { pageSize, afterKey, search } = listing;
+  const { pageSize, afterKey, search, paused } = listing;
   const lowerCase = search.toLowerCase();
   const matches: KeyFilter = search === '' ? () => true : (limitKey) => limitKey.toLowerCase().includes(lowerCase);
   const toWire = async (limitKeys: readonly string[]) => {
@@ -32,10 +33,10 @@ export async function listKeys(keys: ListedKeys, listing: KeyListing, timeSlices
     return shown;
   };
   const isFirstPage = afterKey === '';
-  const busiest = isFirstPage ? await busiestKeys(keys, search, matches) : [];
+  const busiest = isFirstPage && !paused ? await busiestKeys(keys, search, matches) : [];
   const configured: string[] = [];
   for (const limitKey of keys.configured()) {
-    if (limitKey > afterKey && matches(limitKey)) configured.push(limitKey);
+    if (limitKey > afterKey && matches(limitKey) && (!paused || isPaused(keys, limitKey))) configured.push(limitKey);
     if (configured.length > pageSize) break;
   }
   return {
@@ -45,6 +46,11 @@ export async function listKeys(keys: ListedKeys, listing: KeyListing, timeSlices
     partial: keys.partial,
     ...(isFirstPage && { withoutKey: keys.withoutKey() }),
   };
+}
+
+function isPaused(keys: ListedKeys, limitKey: string): boolean {
+  const { paused, pausedUntilMs } = keys.settingsOf(limitKey);
+  return paused || pausedUntilMs !== undefined;
 }
 
 /** A key that equals the search comes first, because a key such as `7` is part of many busier keys. */

@@ -45,6 +45,7 @@ export function queueKeyRpcs({ view, reads, propose, history, wallMs }: QueueKey
       of: (limitKey) => loads.of(limitKey),
       busiest: (limit, matches) => loads.busiest(limit, matches),
       configured: () => view.queueKeys.configured(queue),
+      settingsOf: (limitKey) => view.queueKeys.get(queue, limitKey),
       toWire: (limitKey) => keyToWire(queue, limitKey, loads),
     };
   };
@@ -69,7 +70,7 @@ export function queueKeyRpcs({ view, reads, propose, history, wallMs }: QueueKey
         tag: 'queues',
         summary: 'List the busiest limit keys of a queue, and those with their own limits or a pause',
         inPath: ['queue'],
-        inQuery: ['pageSize', 'pageToken', 'search'],
+        inQuery: ['pageSize', 'pageToken', 'search', 'paused'],
       },
       handler: unary(async (request, call) => {
         const { queue, ...listing } = listQueueKeysFromWire(request);

@@ -1231,12 +1231,20 @@ FIELDS: dict[str, dict[str, Field]] = {
         "states": Field("states", "string"),
         "counts": Field("counts", "int32", is_map=True),
         "times": Field("times", "ScheduleTime", is_list=True),
+        "other_value_counts": Field("otherValueCounts", "int32", is_map=True),
+        "uncounted_runs": Field("uncountedRuns", "UncountedRun", is_list=True),
     },
     "ScheduleTime": {
         "nominal": Field("nominalMs", "time"),
         "state": Field("state", "string"),
         "job_id": Field("jobId", "string"),
         "outdated": Field("outdated", "Outdated", has_presence=True),
+    },
+    "UncountedRun": {
+        "job_id": Field("jobId", "string"),
+        "nominal": Field("nominalMs", "time"),
+        "state": Field("state", "string"),
+        "reason": Field("reason", "string"),
     },
     "Dependents": {
         "schedule_ids": Field("scheduleIds", "string", is_list=True),

@@ -6,6 +6,7 @@ export interface ListQueueKeysRequest {
   'pageSize'?: (number) | undefined;
   'pageToken'?: (string) | undefined;
   'search'?: (string) | undefined;
+  'paused'?: (boolean) | undefined;
 }
 
 export interface ListQueueKeysRequest__Output {
@@ -13,4 +14,5 @@ export interface ListQueueKeysRequest__Output {
   'pageSize': (number);
   'pageToken': (string);
   'search': (string);
+  'paused': (boolean);
 }

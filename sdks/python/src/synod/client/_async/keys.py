@@ -20,10 +20,11 @@ class AsyncKeyCalls:
         self._calls = calls
         self._collection = collection
 
-    async def list(self, owner: str, search: str | None) -> models.QueueKeys:
-        pages = [await self._page(owner, search, None)]
+    async def list(self, owner: str, search: str | None, *, paused: bool) -> models.QueueKeys:
+        query = {"pageSize": _PAGE_SIZE, "search": search or None, "paused": paused or None}
+        pages = [await self._page(owner, query)]
         while page_token := pages[-1]["nextPageToken"]:
-            pages.append(await self._page(owner, search, page_token))
+            pages.append(await self._page(owner, {**query, "pageToken": page_token}))
         first = pages[0]
         return models.QueueKeys(
             busiest=[decode_key(key, first["partial"]) for key in first["busiest"]],
@@ -58,8 +59,7 @@ class AsyncKeyCalls:
         query = {"limitKey": checked_limit_key(limit_key)}
         await self._calls.send(Request("DELETE", self._path(owner, "/key"), query=query))
 
-    async def _page(self, owner: str, search: str | None, page_token: str | None) -> Any:
-        query = {"pageSize": _PAGE_SIZE, "pageToken": page_token, "search": search or None}
+    async def _page(self, owner: str, query: dict[str, Any]) -> Any:
         return await self._calls.send_patiently(Request("GET", self._path(owner, "/keys"), query=query))
 
     def _path(self, owner: str, suffix: str) -> str:

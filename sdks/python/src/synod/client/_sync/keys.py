@@ -23,10 +23,11 @@ class KeyCalls:
         self._calls = calls
         self._collection = collection
 
-    def list(self, owner: str, search: str | None) -> models.QueueKeys:
-        pages = [self._page(owner, search, None)]
+    def list(self, owner: str, search: str | None, *, paused: bool) -> models.QueueKeys:
+        query = {"pageSize": _PAGE_SIZE, "search": search or None, "paused": paused or None}
+        pages = [self._page(owner, query)]
         while page_token := pages[-1]["nextPageToken"]:
-            pages.append(self._page(owner, search, page_token))
+            pages.append(self._page(owner, {**query, "pageToken": page_token}))
         first = pages[0]
         return models.QueueKeys(
             busiest=[decode_key(key, first["partial"]) for key in first["busiest"]],
@@ -61,8 +62,7 @@ class KeyCalls:
         query = {"limitKey": checked_limit_key(limit_key)}
         self._calls.send(Request("DELETE", self._path(owner, "/key"), query=query))
 
-    def _page(self, owner: str, search: str | None, page_token: str | None) -> Any:
-        query = {"pageSize": _PAGE_SIZE, "pageToken": page_token, "search": search or None}
+    def _page(self, owner: str, query: dict[str, Any]) -> Any:
         return self._calls.send_patiently(Request("GET", self._path(owner, "/keys"), query=query))
 
     def _path(self, owner: str, suffix: str) -> str:

@@ -72,12 +72,13 @@ class Limits:
         """Let a paused limit start jobs again. Its paused keys stay paused."""
         self._calls.send(Request("POST", path_of("limits", name, ":resume"), {}))
 
-    def keys(self, name: str, *, search: str | None = None) -> models.QueueKeys:
+    def keys(self, name: str, *, search: str | None = None, paused: bool = False) -> models.QueueKeys:
         """Return the busiest limit keys of the limit's queues, and all that are paused or have their own limits.
 
-        With `search`, only the keys that contain this text are returned. Case is ignored.
+        With `search`, only the keys that contain this text are returned. Case is ignored. With `paused`,
+        only the paused keys are returned, in `configured`.
         """
-        return self._keys.list(name, search)
+        return self._keys.list(name, search, paused=paused)
 
     def get_key(self, name: str, limit_key: str) -> models.QueueKey:
         """Return a limit key's settings and the numbers of its jobs, even if it has neither."""

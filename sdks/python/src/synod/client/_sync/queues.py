@@ -61,12 +61,13 @@ class Queues:
         request = Request("POST", path_of("queues", queue, ":redrive"), {"limit": limit})
         return decode(models.RedriveResult, self._calls.send_once(request))
 
-    def keys(self, queue: str, *, search: str | None = None) -> models.QueueKeys:
+    def keys(self, queue: str, *, search: str | None = None, paused: bool = False) -> models.QueueKeys:
         """Return the queue's busiest limit keys, and all that are paused or have their own limits.
 
-        With `search`, only the keys that contain this text are returned. Case is ignored.
+        With `search`, only the keys that contain this text are returned. Case is ignored. With `paused`,
+        only the paused keys are returned, in `configured`.
         """
-        return self._keys.list(queue, search)
+        return self._keys.list(queue, search, paused=paused)
 
     def get_key(self, queue: str, limit_key: str) -> models.QueueKey:
         """Return a limit key's settings and the numbers of its jobs, even if it has neither."""
