@@ -107,6 +107,9 @@ describeWithChromium('names, counts and alerts in the console (1 coordinator)', 
     await follow(page.getByRole('row').filter({ hasText: 'ready' }), /sleep 3600/);
     await see(region('Why it waits'), `the limit key ${MARKUP} is paused: unpaid`, 'synod queue resume mail --key');
 
+    await follow(page, 'Overview');
+    await see(region('Needs attention'), 'holds 2 jobs in the queue mail. Paused: unpaid');
+
     await page.goto(`${base}/queues/mail`);
     await press(configured, 'Resume');
     await see(busiest, 'At its concurrency limit');
@@ -124,6 +127,16 @@ describeWithChromium('names, counts and alerts in the console (1 coordinator)', 
     await see(configured, 'customer & 30');
     expect(await configured.getByRole('link').allTextContents()).toEqual(['customer & 30', 'First keys']);
     await see(region('Busiest keys'), MARKUP);
+  });
+
+  it('a list of the paused keys leaves out those that only have limits', async () => {
+    const { queues } = cluster.client;
+    await queues.pauseKey('mail', 'customer & 30');
+    expect(await queues.keys('mail', { paused: true })).toMatchObject({
+      busiest: [],
+      configured: [{ limitKey: 'customer & 30' }],
+    });
+    await queues.resumeKey('mail', 'customer & 30');
   });
 
   it('a search finds a key beyond the twenty busiest, and a key without jobs can be paused', async () => {

@@ -1,24 +1,24 @@
 import type { ComponentChildren as Children } from 'preact';
-import { path } from '../api/paths.js';
+import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import { may } from '../api/session.js';
 import type { Job, JobList, NotificationList, Queue, QueueList, Schedule, Stats } from '../api/types.js';
 import { dayLink } from '../calendar/use-days.js';
+import { pauseText } from '../limits/pause.js';
 import { useLive, type Live } from '../live/use-live.js';
 import { Card, Failure } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { toneOf } from '../components/tones.js';
 import { useSchedules } from '../schedules/use-schedules.js';
-import { MINUTE_MS, roughly } from '../text/durations.js';
 import { jobTitle } from '../text/job-title.js';
 import { outcomeOf } from '../text/jobs.js';
 import { counted } from '../text/format.js';
 import { StuckJob, useStuckJobs } from '../workflow/stuck-jobs.js';
 import { newestFailure } from './newest-failure.js';
+import { usePausedKeys, type PausedKey } from './paused-keys.js';
+import { backlogOf } from './queue-backlog.js';
 import { readUndoneWork, type UndoneWork } from './undone-work.js';
 
-/** A queue is listed as backlogged once its oldest ready job has waited this long. */
-const BACKLOG_MS = 5 * MINUTE_MS;
 const MOST_LISTED = 5;
 const APPROVALS_PATH = '/v1/jobs?awaitingSignal=true&view=summary&pageSize=20';
 const OUTDATED_PATH = '/v1/jobs?outdated=true&view=summary&pageSize=100';
@@ -27,7 +27,7 @@ type Alert = readonly [word: string, text: Children];
 
 /**
  * The overview card that lists the newest failure, pending approvals, stuck workflows, late or failing schedules,
- * outdated runs, unsent notifications, stuck queues, and jobs with an unfinished clean-up or unread messages.
+ * outdated runs, unsent notifications, paused keys, stuck queues, and jobs with an unfinished clean-up or unread messages.
  */
 export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<QueueList> }) {
   const failedId = stats.data?.lastFailedJobId;
@@ -41,13 +41,15 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
   const approvals = useLive<JobList>(APPROVALS_PATH, ['jobs'], { busyMs: 15_000 });
   const outdated = useLive<JobList>(OUTDATED_PATH, ['schedules'], { busyMs: 15_000 });
   const undone = useLive('undone work', ['jobs', 'queues', 'workers'], { busyMs: 15_000, load: readUndoneWork });
+  const pausedKeys = usePausedKeys(queues.data?.queues ?? []).data ?? [];
   const alerts = [
     ...approvalAlerts(approvals.data),
     ...(stuck.data?.jobs ?? []).map((it): Alert => ['stuck', <StuckJob {...it} />]),
     ...(schedules.data ?? []).flatMap(scheduleAlerts),
     ...outdatedAlerts(outdated.data),
     ...(notified.data?.notifications ?? []).flatMap(notificationAlerts),
-    ...(queues.data?.queues ?? []).flatMap(queueAlerts),
+    ...pausedKeys.map(pausedKeyAlert),
+    ...(queues.data?.queues ?? []).flatMap((queue) => queueAlerts(queue, pausedKeys)),
     ...undoneAlerts(undone.data),
   ];
   const list = (some: readonly Alert[]) => (
@@ -158,14 +160,24 @@ function outdatedAlerts(outdated: JobList | undefined): Alert[] {
   return alerts;
 }
 
-function queueAlerts({ queue, paused, ready, oldestReadyMs = '0' }: Queue): Alert[] {
-  if (ready === 0 || (!paused && Number(oldestReadyMs) < BACKLOG_MS)) return [];
+function pausedKeyAlert({ scope: { kind, name }, key }: PausedKey): Alert {
+  const link = withBase(withQuery(path`/${kind}s/${name}`, { findKey: key.limitKey }));
+  return [
+    'paused',
+    <>
+      Key <a href={link}>{key.limitKey}</a> holds {counted(key.ready, 'job')} in the {kind} {name}. {pauseText(key)}
+    </>,
+  ];
+}
+
+function queueAlerts(queue: Queue, pausedKeys: readonly PausedKey[]): Alert[] {
+  const backlog = backlogOf(queue, pausedKeys);
+  if (backlog === undefined) return [];
   return [
     [
-      paused ? 'paused' : 'backlog',
+      backlog.kind,
       <>
-        Queue <LinkTo section="queues" id={queue} /> holds {counted(ready, 'job')}, the oldest for{' '}
-        {roughly(oldestReadyMs)}
+        Queue <LinkTo section="queues" id={queue.queue} /> {backlog.text}
       </>,
     ],
   ];
