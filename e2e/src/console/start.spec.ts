@@ -100,6 +100,19 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     expect(nominalTimes).toEqual([expect.any(Number), nominalTimes[0]]);
   });
 
+  it('a day that is backfilled with another parameter shows that run, and says that it does not count', async () => {
+    const params = [{ name: 'region', default: 'eu' }];
+    await cluster.client.schedules.set('sales', { cron: '0 3 1 1 *', params, job: { exec: { command: 'true' } } });
+    await page.goto(`${base}/schedules/sales?day=2025-01-01`);
+    await press(page, 'Backfill this day');
+    await fill(page, { region: 'us' });
+    await see(page.getByRole('dialog'), "these runs don't count for their days");
+    await confirm(page, 'Start 1 run');
+    await see(region('Calendar'), '1 run with other parameters (1 succeeded). Such runs don’t count for their day.');
+    await see(page.getByRole('list', { name: 'Runs that don’t count' }), '03:00 · region=us');
+    await cluster.client.schedules.delete('sales');
+  });
+
   it('a pasted file shows its mistakes by line, and then means the same as to the command line', async () => {
     await follow(page, 'Jobs', 'Submit a job file');
     await press(page, 'Insert an example', 'Check');

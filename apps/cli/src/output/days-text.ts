@@ -1,4 +1,4 @@
-import type { ScheduleDay, ScheduleTime } from '@synod/client';
+import type { ScheduleDay, ScheduleTime, UncountedRun } from '@synod/client';
 import type { Colour, Paint } from './colours.js';
 import { timeInZone } from './schedule-text.js';
 import type { Column } from './table.js';
@@ -22,6 +22,10 @@ export function dayColumns(days: readonly ScheduleDay[], timeZone: string, paint
     title: 'times',
     value: ({ states }) => states.replaceAll(/(.)\1*/g, (run, letter: string) => painted(paint, letter, run)),
   };
+  const others: Column<ScheduleDay> = {
+    title: 'other parameters, not counted',
+    value: ({ otherValueCounts }) => statesText(otherValueCounts),
+  };
   return [
     { title: `day (${timeZone})`, value: ({ date }) => `${date} ${WEEKDAYS[new Date(date).getUTCDay()]}` },
     ...(days.some(({ states }) => states.length > 1) ? [letters] : []),
@@ -29,6 +33,7 @@ export function dayColumns(days: readonly ScheduleDay[], timeZone: string, paint
       title: 'state',
       value: ({ states, counts }) => (states.length === 1 ? stateText(paint, states) : statesText(counts)),
     },
+    ...(days.some((day) => others.value(day) !== '') ? [others] : []),
   ];
 }
 
@@ -40,6 +45,16 @@ export function timeColumns(times: readonly ScheduleTime[], timeZone: string, pa
     { title: 'state', value: ({ state }) => stateText(paint, state) },
     { title: 'job', value: ({ jobId }) => jobId ?? '-' },
     ...(times.some(({ outdated }) => outdated !== undefined) ? [cause] : []),
+  ];
+}
+
+/** Returns the columns for the runs that don't count for their day. */
+export function uncountedColumns(timeZone: string, paint: Paint): Column<UncountedRun>[] {
+  return [
+    { title: 'time', value: ({ nominalMs }) => timeInZone(nominalMs, timeZone) },
+    { title: 'state', value: ({ state }) => stateText(paint, state) },
+    { title: 'job', value: ({ jobId }) => jobId },
+    { title: 'not counted for the day', value: ({ reason }) => reason, shrinks: true },
   ];
 }
 

@@ -85,6 +85,7 @@ export type TaskRange = Json<Wire.WireTaskRange>;
 export type TaskRanges = Json<Wire.WireGetTaskMapResponse>;
 export type TimelinePage = Json<Wire.WireGetJobTimelineResponse>;
 export type Triggered = Json<Wire.WireTriggerScheduleResponse>;
+export type UncountedRun = Json<Wire.WireUncountedRun>;
 export type ValueRef = Json<Wire.WireValueRef>;
 export type Worker = Json<Wire.WireWorker>;
 export type WorkerList = Json<Wire.WireListWorkersResponse>;

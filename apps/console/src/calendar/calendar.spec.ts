@@ -1,5 +1,5 @@
 import { addMonths, dateIn, datesOf, isDate, weekdayOf } from './dates.js';
-import { describeTimes, worstStateOf } from './day-states.js';
+import { describeDays, describeTimes, worstStateOf } from './day-states.js';
 import { toggledTime } from './selected-times.js';
 
 describe('the calendar', () => {
@@ -12,6 +12,16 @@ describe('the calendar', () => {
   it('counts the times of many days, with the bad ones first', () => {
     const days = [{ counts: { s: 8_000 } }, { counts: { s: 23, o: 1 } }, { counts: { f: 1, '-': 23 } }];
     expect(describeTimes(days)).toBe('1 failed, 1 outdated, 8,023 succeeded');
+  });
+
+  it("names the runs with other parameters, and says that they aren't counted", () => {
+    expect(describeDays([{ counts: { m: 1 }, otherValueCounts: { s: 2, f: 1 } }])).toBe(
+      '1 missing; 3 runs with other parameters (1 failed, 2 succeeded), not counted',
+    );
+    expect(describeDays([{ counts: { '-': 1 }, otherValueCounts: { s: 1 } }])).toBe(
+      '1 run with other parameters (1 succeeded), not counted',
+    );
+    expect(describeDays([{ counts: { s: 1 }, otherValueCounts: {} }])).toBe('1 succeeded');
   });
 
   it('knows leap years, weekdays and the date in another time zone', () => {

@@ -7,7 +7,7 @@ import { zoneOf } from '../schedules/schedule-text.js';
 import { here, navigate, parameter, replaceAddress } from '../shell/router.js';
 import { counted, number } from '../text/format.js';
 import { addMonths, dateIn, isDate, lastDateOf, monthOf } from './dates.js';
-import { countTimes, describeTimes, needsRepair, worstStateOf } from './day-states.js';
+import { countTimes, describeDays, describeOtherValues, needsRepair, worstStateOf } from './day-states.js';
 import { MonthGrid } from './month-grid.js';
 import { SelectedDay, SelectedDays } from './selection.js';
 import { useDays, type Days } from './use-days.js';
@@ -101,7 +101,7 @@ function lastShownMonth(thisMonth: string): string {
 }
 
 function shownMonths(lastMonth: string, days: readonly ScheduleDay[], selected: Days | undefined) {
-  const firstUsed = days.find((day) => worstStateOf([day]) !== undefined);
+  const firstUsed = days.find((day) => (worstStateOf([day]) ?? describeOtherValues([day])) !== undefined);
   const [firstUsedMonth = lastMonth] = [firstUsed?.date, selected?.from, lastMonth]
     .flatMap((date) => (date === undefined ? [] : monthOf(date)))
     .sort();
@@ -113,7 +113,8 @@ function shownMonths(lastMonth: string, days: readonly ScheduleDay[], selected: 
 function Summary({ days }: { days: readonly ScheduleDay[] }) {
   const counts = countTimes(days);
   const bad = days.filter((day) => needsRepair(worstStateOf([day]))).toReversed();
-  if (counts.length === 0) return <p class="muted">No runs in these months.</p>;
+  const others = describeOtherValues(days);
+  if (counts.length === 0 && others === undefined) return <p class="muted">No runs in these months.</p>;
   return (
     <div class="row spread">
       <p class="row legend state-counts">
@@ -125,6 +126,11 @@ function Summary({ days }: { days: readonly ScheduleDay[] }) {
             {number(count)} {state}
           </span>
         ))}
+        {others && (
+          <span>
+            <i class="other-values" /> {others}. Such runs don’t count for their day.
+          </span>
+        )}
       </p>
       {bad.length > 0 && (
         <p class="row">
@@ -134,7 +140,7 @@ function Summary({ days }: { days: readonly ScheduleDay[] }) {
               key={day.date}
               class="whole"
               href={withBase(here({ day: day.date, through: undefined }))}
-              title={describeTimes([day])}
+              title={describeDays([day])}
             >
               {day.date}
             </a>

@@ -1,5 +1,5 @@
 import type { ScheduleDay } from '../api/types.js';
-import { number } from '../text/format.js';
+import { counted, number } from '../text/format.js';
 
 /** The states that the letters of a day's times stand for, most urgent first. */
 const STATES = { f: 'failed', m: 'missing', o: 'outdated', r: 'running', u: 'unknown', s: 'succeeded' } as const;
@@ -33,4 +33,18 @@ export function needsRepair(state: TimeState | undefined): boolean {
 export function describeTimes(days: readonly Counted[]): string {
   const counts = countTimes(days).map(({ state, count }) => `${number(count)} ${state}`);
   return counts.join(', ') || 'no run expected';
+}
+
+/** Describes the runs of some days that have other than the default parameters. Undefined if there are none. */
+export function describeOtherValues(days: readonly Pick<ScheduleDay, 'otherValueCounts'>[]): string | undefined {
+  const others = days.map(({ otherValueCounts }) => ({ counts: otherValueCounts }));
+  const total = countTimes(others).reduce((sum, { count }) => sum + count, 0);
+  return total === 0 ? undefined : `${counted(total, 'run')} with other parameters (${describeTimes(others)})`;
+}
+
+/** Describes the times of some days, and the runs that don't count for those days. */
+export function describeDays(days: readonly Pick<ScheduleDay, 'counts' | 'otherValueCounts'>[]): string {
+  const others = describeOtherValues(days);
+  if (others === undefined) return describeTimes(days);
+  return `${countTimes(days).length === 0 ? '' : `${describeTimes(days)}; `}${others}, not counted`;
 }

@@ -4,7 +4,7 @@ import { Icon } from '../components/icon.js';
 import { iconOf } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
 import { addDays, datesOf, monthName, monthOf, weekdayOf } from './dates.js';
-import { describeTimes, worstStateOf } from './day-states.js';
+import { describeDays, describeOtherValues, worstStateOf } from './day-states.js';
 import type { Days } from './use-days.js';
 
 const WEEKDAY_INITIALS = ['M', 'T', 'W', 'T', 'F', 'S', 'S'];
@@ -71,7 +71,8 @@ export function MonthGrid({ months, firstUsedMonth, days, today, selected, selec
   const dayButton = (date: string, index: number) => {
     const day = byDate.get(date);
     const state = day && worstStateOf([day]);
-    const label = `${index + 1} ${monthName(monthOf(date))}: ${describeTimes(day ? [day] : [])}`;
+    const label = `${index + 1} ${monthName(monthOf(date))}: ${describeDays(day ? [day] : [])}`;
+    const hasOthers = day !== undefined && describeOtherValues([day]) !== undefined;
     return (
       <button
         key={date}
@@ -87,6 +88,7 @@ export function MonthGrid({ months, firstUsedMonth, days, today, selected, selec
         aria-pressed={selected !== undefined && selected.from <= date && date <= selected.through}
       >
         {state === undefined || state === 'succeeded' ? index + 1 : <Icon name={iconOf(state)} />}
+        {hasOthers && <i class="other-values" />}
       </button>
     );
   };

@@ -13,8 +13,9 @@ import { here } from '../shell/router.js';
 import { counted } from '../text/format.js';
 import { timeZone } from '../text/time-zone.js';
 import { shortClockOf, timeOf } from '../text/times.js';
-import { describeTimes, timeStateOf } from './day-states.js';
+import { describeDays, timeStateOf } from './day-states.js';
 import { toggledTime, type Times } from './selected-times.js';
+import { UncountedRuns } from './uncounted-runs.js';
 import { useDays, type Days } from './use-days.js';
 
 const BUSY_MS = 5_000;
@@ -24,7 +25,7 @@ export function SelectedDays(props: { schedule: Schedule; selected: Days; days: 
   const { schedule, selected, days } = props;
   const within = days.filter(({ date }) => selected.from <= date && date <= selected.through);
   return (
-    <Panel title={`${selected.from} to ${selected.through}`} summary={describeTimes(within)}>
+    <Panel title={`${selected.from} to ${selected.through}`} summary={describeDays(within)}>
       <BackfillButton schedule={schedule} period={selected} label="Backfill these days" />
     </Panel>
   );
@@ -67,6 +68,7 @@ export function SelectedDay({ schedule, date }: { schedule: Schedule; date: stri
           {day?.states === '' && (
             <small>Of so many times, only the first 100 that have not succeeded are listed.</small>
           )}
+          <UncountedRuns runs={day?.uncountedRuns ?? []} />
           {times.length > 0 && dayZone !== timeZone.value && (
             <small>
               The day is in {dayZone}, and its times are shown in {timeZone.value}.
@@ -77,7 +79,7 @@ export function SelectedDay({ schedule, date }: { schedule: Schedule; date: stri
     </Loaded>
   );
   return (
-    <Panel title={date} summary={live.data && describeTimes(live.data.days)} details={details}>
+    <Panel title={date} summary={live.data && describeDays(live.data.days)} details={details}>
       {day && (
         <BackfillButton
           schedule={schedule}

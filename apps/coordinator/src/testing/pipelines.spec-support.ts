@@ -90,7 +90,7 @@ export class TestPipelines {
   }
 
   /** Creates the run for a time, and returns its id. A command ends with `outcome`, or else stays unfinished. */
-  run(scheduleId: string, timeMs: number, outcome?: 'succeeded' | 'failed'): JobId {
+  run(scheduleId: string, timeMs: number, outcome?: 'succeeded' | 'failed', params?: Record<string, string>): JobId {
     const { view } = this;
     const record = view.schedule(scheduleId) as ScheduleRecord;
     const dates = datesOf(record, [timeMs]);
@@ -102,6 +102,7 @@ export class TestPipelines {
       nominalMs: [timeMs],
       overlap: 'allowAll',
       dates,
+      ...(params && { params }),
       // At an old level, this stands for a run that an early release has created without the times of its day.
       ...(view.featureLevel >= MIN_SERVING_LEVEL && dayTimesField(view, new ScheduleTimes(view), record, dates)),
     });

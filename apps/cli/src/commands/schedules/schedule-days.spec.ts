@@ -22,6 +22,15 @@ describe('synod schedule days', () => {
     expect(cli.io.stdout.text).toMatch(/^2026-03-02 03:00:00 GMT\+01:00 +outdated +j7 +orders ran again$/m);
     expect(cli.io.stderr.text).toContain(REPAIR);
   });
+
+  it("shows the runs with other parameters apart from the day's state", async () => {
+    const uncountedRuns = [{ jobId: 'j8', nominalMs: Date.UTC(2026, 2, 2, 2), state: 's', reason: 'region=us' }];
+    const day = { date: '2026-03-02', states: 'm', counts: { m: 1 }, otherValueCounts: { s: 1 } };
+    cli.cluster.days = [{ ...day, uncountedRuns }];
+    await cli.run('schedule', 'days', 'revenue');
+    expect(cli.io.stdout.text).toMatch(/OTHER PARAMETERS, NOT COUNTED\n2026-03-02 Mon +missing +1 succeeded$/m);
+    expect(cli.io.stdout.text).toMatch(/succeeded +j8 +region=us$/m);
+  });
 });
 
 describe('an outdated run', () => {

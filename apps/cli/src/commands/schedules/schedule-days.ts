@@ -2,7 +2,7 @@ import type { ScheduleDays } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
 import { withExamples } from '../../flags/flags.js';
 import { timeTextFlag } from '../../flags/time-flags.js';
-import { dayColumns, statesText, timeColumns } from '../../output/days-text.js';
+import { dayColumns, statesText, timeColumns, uncountedColumns } from '../../output/days-text.js';
 import type { CliSession } from '../../session/session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js';
 import { repairAdvice, type OutdatedDay } from '../cluster/repair-advice.js';
@@ -34,6 +34,7 @@ export function addDays(schedule: UsageCommand, session: CliSession): void {
       if (session.structured) await session.print(session.document({ scheduleId, ...found }));
       else if (found.days.some(({ times }) => times.length > 0)) await showTimes(session, scheduleId, found);
       else await showDays(session, scheduleId, found);
+      if (!session.structured) await showUncountedRuns(session, found);
     }),
   );
 }
@@ -53,4 +54,9 @@ async function showTimes(session: CliSession, scheduleId: string, { days, timeZo
     for (const { outdated } of times) if (outdated) outdatedDays.push({ scheduleId, date, outdated });
   }
   for (const advice of await repairAdvice(session.client, outdatedDays)) session.note(`to repair: ${advice}`);
+}
+
+async function showUncountedRuns(session: CliSession, { days, timeZone }: ScheduleDays): Promise<void> {
+  const runs = days.flatMap(({ uncountedRuns }) => uncountedRuns);
+  if (runs.length > 0) await session.showList(runs, uncountedColumns(timeZone, session.paint), '');
 }

@@ -8,6 +8,7 @@ type Handler = UnaryHandler<WireListScheduleDaysRequest, WireListScheduleDaysRes
 
 const DAILY = { cron: '0 3 * * *' };
 const FOUR_A_DAY = { cron: '0 */6 * * *' };
+const REGION = { name: 'region', default: 'eu' };
 
 let cluster: TestPipelines;
 
@@ -44,6 +45,31 @@ describe('the days of a schedule', () => {
     await cluster.define('s', DAILY);
     cluster.run('s', march(-1, 3), 'succeeded');
     expect(await lettersOf('s', -2, 1)).toBe('- s m -');
+  });
+
+  it('runs with another value of a parameter are shown beside their days, which they leave as they were', async () => {
+    await cluster.define('s', { ...DAILY, params: [REGION, { name: 'rows', default: '10' }] });
+    cluster.pauseAt(march(3));
+    cluster.run('s', march(-1, 3), 'succeeded', { region: 'us' });
+    const jobId = cluster.run('s', march(1, 3), 'failed', { region: 'us' });
+    cluster.run('s', march(2, 3), 'succeeded', { region: 'eu' });
+    const all = await days('s', '2026-02-27', '2026-03-02');
+    expect(all.map(({ states, otherValueCounts }) => [states, otherValueCounts])).toEqual([
+      ['-', { s: 1 }],
+      ['-', undefined],
+      ['m', { f: 1 }],
+      ['s', undefined],
+    ]);
+    const [day] = await days('s', '2026-03-01');
+    expect(day?.uncountedRuns).toEqual([{ jobId, nominalMs: march(1, 3), state: 'f', reason: 'region=us' }]);
+  });
+
+  it("a run with another value is hidden from a token that doesn't cover the queue that it had", async () => {
+    await cluster.define('s', { ...DAILY, params: [REGION] });
+    cluster.run('s', march(-1, 3), 'succeeded', { region: 'us' });
+    await cluster.define('s', { ...DAILY, params: [REGION], job: { queue: 'reports', exec: { command: 'true' } } });
+    const [day] = await days('s', '2026-02-27', '2026-02-27', aCall('reports'));
+    expect([day?.otherValueCounts, day?.uncountedRuns]).toEqual([undefined, undefined]);
   });
 
   it('a failure that the state has forgotten is found among the kept runs', async () => {

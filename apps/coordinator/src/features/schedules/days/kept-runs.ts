@@ -8,6 +8,7 @@ import type { RunArchive } from '../missing-times.js';
 import { datesOf } from '../run-dates.js';
 import { STATE } from './time-states.js';
 import type { ShownTime } from './time-states.js';
+import { UncountedRuns } from './uncounted-runs.js';
 
 /** A run is submitted after its day begins, unless clocks differ or it was triggered for tomorrow. */
 const EARLY_RUN_MS = 2 * 86_400_000;
@@ -33,27 +34,37 @@ export interface KeptRun extends ShownTime {
 export interface KeptRuns {
   /** The run that stands for each nominal time, by date. */
   readonly byDate: ReadonlyMap<string, ReadonlyMap<number, KeptRun>>;
+  /** The runs that don't count for their day, by date. Those that the caller may not see are left out. */
+  readonly uncounted: ReadonlyMap<string, UncountedRuns>;
   /** Runs that were submitted before this time may be absent. */
   readonly completeFromMs: number;
 }
 
-/** Reads the runs that count for the given dates, of which the earliest begins at `firstMs`. */
+/** Reads the runs for the given dates, of which the earliest begins at `firstMs`. */
 export async function readKeptRuns(
   sources: RunSources,
   dates: ReadonlySet<string>,
   firstMs: number,
 ): Promise<KeptRuns> {
-  const { schedule, archive } = sources;
+  const { call, schedule, archive } = sources;
   const byDate = new Map<string, Map<number, KeptRun>>();
+  const uncounted = new Map<string, UncountedRuns>();
   let readCount = 0;
   let unreadBeforeMs = 0;
   // Runs from before the schedule's creation belong to a deleted schedule of the same name.
   for await (const runs of archive.since(Math.max(schedule.createdAtMs, firstMs - EARLY_RUN_MS))) {
     for (const run of runs) {
       const { firing } = run;
-      if (firing === undefined || firing.otherValues || firing.noTime) continue;
+      if (firing === undefined) continue;
       const date = firing.date ?? datesOf(schedule, [firing.nominalMs])[0] ?? '';
       if (!dates.has(date)) continue;
+      if (firing.otherValues || firing.noTime) {
+        if (!maySeeSpec(call, run.spec)) continue;
+        const others = uncounted.get(date) ?? new UncountedRuns(schedule);
+        others.add(run, firing);
+        uncounted.set(date, others);
+        continue;
+      }
       const ofDay = byDate.get(date) ?? new Map<number, KeptRun>();
       const later = ofDay.get(firing.nominalMs);
       const kept = keptRunOf(sources, run, firing);
@@ -66,7 +77,7 @@ export async function readKeptRuns(
     }
   }
   // Ask only now, because the history may have been pruned during the search.
-  return { byDate, completeFromMs: Math.max(unreadBeforeMs, archive.notKept()?.beforeMs ?? 0) };
+  return { byDate, uncounted, completeFromMs: Math.max(unreadBeforeMs, archive.notKept()?.beforeMs ?? 0) };
 }
 
 /** Returns which of two runs for the same time says how that time stands: an unfinished one, or the last to finish. */

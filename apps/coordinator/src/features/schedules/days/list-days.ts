@@ -50,18 +50,27 @@ export async function listDays(
       counter,
     ),
   );
-  // Reading runs is slow, so it is left out for the days that the state describes fully.
-  const toRead = outlines.filter((day) => withTimes || day.isBusy || needsRuns(day, expected));
+  // Reading runs is slow, so it is left out for the days that the state describes fully. The state knows
+  // nothing of runs with other parameters.
+  const readsAll = withTimes || (schedule.spec.params?.length ?? 0) > 0;
+  const toRead = outlines.filter((day) => readsAll || day.isBusy || needsRuns(day, expected));
   const firstMs = Math.min(toRead[0]?.period.firstMs ?? nowMs, nowMs);
   const datesToRead = new Set(toRead.map(({ date }) => date));
   const kept = toRead.length === 0 ? undefined : await readKeptRuns(sources, datesToRead, firstMs);
 
-  const days = await mapInTurns(outlines, (day) => {
+  const days = await mapInTurns(outlines, async (day) => {
     const runs = [...(kept?.byDate.get(day.date)?.values() ?? [])];
     const context = { expected, knownFromMs: kept?.completeFromMs ?? 0, runs };
-    return day.isBusy ? busyDayToWire(day, context, { times, counter, withTimes }) : dayToWire(day, context, withTimes);
+    const counted = day.isBusy
+      ? await busyDayToWire(day, context, { times, counter, withTimes })
+      : dayToWire(day, context, withTimes);
+    return { ...counted, ...kept?.uncounted.get(day.date)?.toWire(withTimes) };
   });
-  return { days: days.filter(({ counts = {} }) => Object.keys(counts).length > 0), timeZone };
+  return { days: days.filter(hasTimeOrRun), timeZone };
+}
+
+function hasTimeOrRun({ counts, otherValueCounts }: WireScheduleDayInput): boolean {
+  return Object.keys({ ...counts, ...otherValueCounts }).length > 0;
 }
 
 function outlineOf(sources: DaySources, date: string, period: Period, counter: TimeCounter): Outline {

@@ -1,4 +1,4 @@
-// Says why a run doesn't count for its day. That matters only in a schedule that waits or is waited for.
+// Says why a run doesn't count for its day. That matters most in a schedule that waits or is waited for.
 import type { ShownJob } from '@synod/contracts';
 import { upstreamsOf } from '@synod/jobs';
 import type { Firing, JobRecord, JobSpec, JobsView, ScheduleRecord } from '@synod/jobs';
@@ -35,14 +35,18 @@ export function notCountedWarnings(view: View, run: Run | undefined, spec: JobSp
   return reason === undefined ? [] : [`this run doesn't count for its day: ${reason}`];
 }
 
-/** Returns the warning for a backfill with these values for its parameters, or none. */
+/** Returns the warning for a backfill with these values for its parameters, or none. It is given also without waits. */
 export function backfillValueWarnings(
   view: View,
   schedule: ScheduleRecord,
   params: Readonly<Record<string, string>> = {},
 ): string[] {
-  const reason = whyNotCounted(view, runWithValues(schedule, params), schedule.spec.job);
-  return reason === undefined ? [] : [`these runs don't count for their days: ${reason}`];
+  const run = runWithValues(schedule, params);
+  if (!run.otherValues) return [];
+  const reason =
+    whyNotCounted(view, run, schedule.spec.job) ??
+    'the parameters differ from the defaults, so the calendar shows them apart, and a missing day stays missing';
+  return [`these runs don't count for their days: ${reason}`];
 }
 
 /** Returns the warning for the copy of a job, or none. Unlike its original, a copy is judged by the present defaults. */
