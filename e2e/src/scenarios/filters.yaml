@@ -29,6 +29,19 @@
       with: { groupBy: state }
       expect: { total: 3, groups: [{ key: failed, count: 1 }, { key: succeeded }, { key: waiting }] }
 
+- name: a job awaits a signal also in a select that lists one
+  actions:
+    - submitMany:
+        - { script: [{ select: next, topics: [message], signals: [stop] }] }
+        - { script: [{ select: next, topics: [message] }] }
+      as: [stoppable, other]
+    - { until: $stoppable, expect: { waitReason: select } }
+    - { until: $other, expect: { waitReason: select } }
+    - { list: { awaitingSignal: true }, expect: [$stoppable] }
+    - { send: $stoppable, data: tea }
+    - wait: $stoppable
+    - { list: { awaitingSignal: true }, expect: [] }
+
 - name: a handler is selected by its exact name, and an empty name is refused
   actions:
     - submitMany:

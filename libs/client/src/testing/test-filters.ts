@@ -10,6 +10,7 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
   if (place && filter.parent === undefined && !hasStarted(found) && job.state !== 'JOB_STATE_EXPIRED') return false;
   const { scheduleId, date } = inputsOf(found);
   const cleanUpState = clusterRules.cleanUpStates.fromWire(job.cleanUp?.state);
+  const { awaited } = found.journal;
   const filtered = {
     state: clusterRules.jobStates.fromWire(job.state) ?? 'ready',
     submittedAtMs: Number(job.submittedAtMs),
@@ -30,10 +31,23 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
     parts: children ?? spec.workflow ?? spec.array ?? undefined,
     waitReason: clusterRules.waitReasons.fromWire(job.waitReason),
     overtakenBy: job.overtakenBy,
-    journal: { cleanUp: cleanUpState && { state: cleanUpState }, mailbox: found.journal.mailbox },
+    journal: {
+      cleanUp: cleanUpState && { state: cleanUpState },
+      mailbox: found.journal.mailbox,
+      waitsFor: awaited?.name,
+      entries: awaited ? [awaited] : [],
+    },
     attempts: job.attempts.map(({ workerId = '' }) => ({ workerId })),
   };
-  return clusterRules.matchesFilter(filtered, { ...filter, dateOfParent: () => date });
+  const itemMatches = () => hasItemWith(found, filter.text ?? '');
+  return clusterRules.matchesFilter(filtered, { ...filter, dateOfParent: () => date, itemMatches });
+}
+
+/** Whether an item on the way to the job contains `text`, which must be in lower case. */
+function hasItemWith({ spec, place }: TestJob, text: string): boolean {
+  if (!place) return false;
+  const item = spec.handler?.secretPayload ? undefined : place.item;
+  return item?.toLowerCase().includes(text) === true || hasItemWith(place.parent, text);
 }
 
 function taskOf(spec: WireJobSpec): Task {

@@ -10,6 +10,7 @@ import type { JobEntry } from '../model/storage/job-entry.js';
 import { checkLimits } from '../features/limits/limit-invariants.js';
 import { checkQueues, countWithheld } from '../features/queues/queue-invariants.js';
 import { scheduleIdOf } from '../model/records/jobs/job-filter.js';
+import { awaitsSignal } from '../model/records/jobs/awaits-signal.js';
 import { needsAttention } from '../model/records/jobs/needs-attention.js';
 import { dependentStepQueues } from '../model/records/workflows/step-graph.js';
 import { isIndexed, isUnfinishedQuietTask } from '../model/tables/jobs/job-index.js';
@@ -118,9 +119,8 @@ function checkIndex({ jobs }: JobsState): void {
     const isQuiet = isUnfinishedQuietTask(job);
     assert(quietTasks.has(job.handle) === isQuiet, 'J13 unfinished quiet tasks are apart', () => job.jobId);
     expected.quietTasks += isQuiet ? 1 : 0;
-    const awaitsSignal = job.waitReason === 'signal';
-    assert(signalWaits.has(job.handle) === awaitsSignal, 'J13 the waits for signals are apart', () => job.jobId);
-    expected.signalWaits += awaitsSignal ? 1 : 0;
+    assert(signalWaits.has(job.handle) === awaitsSignal(job), 'J13 the waits for signals are apart', () => job.jobId);
+    expected.signalWaits += awaitsSignal(job) ? 1 : 0;
     assert(
       attention.has(job.handle) === needsAttention(job),
       'J13 jobs that need attention are apart',

@@ -23,13 +23,19 @@ _CONDITIONS: Mapping[str, Callable[[Job, Any], bool]] = {
     "until": lambda job, time: job.submitted_at < time,
     "parent": lambda job, parent: parent == (job.called_by.job_id if job.called_by else job.parent),
     "child_jobs": lambda job, _: job.parts is None and "workflow" not in job.spec and "array" not in job.spec,
-    "awaiting_signal": lambda job, _: job.wait_reason == "signal",
+    "awaiting_signal": lambda job, _: _awaits_signal(job),
     # No run is outdated here, because no run waits for another.
     "outdated": lambda job, _: False,
 }
 # `InMemoryCleanUps` applies `needs_attention`, because a `Job` doesn't say which messages were sent to its key.
 _SUPPORTED = {*_CONDITIONS, "needs_attention", "oldest_first", "page_size", "view"}
 _SELECTING_CHILDREN = ("parent", "child_jobs", "awaiting_signal", "needs_attention")
+
+
+def _awaits_signal(job: Job) -> bool:
+    if job.wait_reason != "select" or job.journal is None:
+        return job.wait_reason == "signal"
+    return any(entry.name == job.journal.waits_for and entry.signals for entry in job.journal.entries)
 
 
 def check_filter(options: ListOptions) -> None:

@@ -16,6 +16,17 @@ describe('select', () => {
     expect(driver.statesOf([driver.caller, driver.called('a')])).toEqual(['ready', 'ready']);
   });
 
+  it('is listed among the waits for a signal only while it waits and lists a signal', () => {
+    const driver = new SelectDriver(['a', 'b']);
+    const listed = () => driver.machine.listJobs({ states: [], queue: '', awaitingSignal: true }, undefined, 10);
+    driver.waitsIn(EVERYTHING);
+    expect(listed()).toMatchObject([{ jobId: driver.caller }]);
+    driver.run([driver.called('b')]);
+    expect(listed()).toEqual([]);
+    driver.waitsIn(select({ name: 'second', topics: ['pause'] }));
+    expect(listed()).toEqual([]);
+  });
+
   it('prefers signals, then calls in the listed order, then messages, and a loser takes nothing', () => {
     const driver = new SelectDriver(['a', 'b']);
     driver.send('pause');

@@ -1,4 +1,5 @@
 import { compareText } from '../../../collections/compare.js';
+import { awaitsSignal, type SignalWaitFields } from './awaits-signal.js';
 import { FINAL_JOB_STATES } from './job.js';
 import type { JobId, JobRecord, JobState } from './job.js';
 import { needsAttention, type AttentionFields } from './needs-attention.js';
@@ -29,6 +30,8 @@ export interface JobFilter {
   readonly kept?: boolean;
   /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
   readonly text?: string;
+  /** Whether an item on the way to a child job contains `text`. Only parents store items, so without this none matches. */
+  readonly itemMatches?: (part: NonNullable<JobRecord['part']>) => boolean;
   /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
   readonly schedule?: string;
   /** Matches jobs whose record lists an attempt on this worker. Empty or absent matches any job. */
@@ -37,7 +40,7 @@ export interface JobFilter {
   readonly parent?: string;
   /** Matches the child jobs that workers run, in place of their workflows and arrays. */
   readonly childJobs?: boolean;
-  /** Matches the `wait` steps and handler jobs that are waiting for a signal. */
+  /** Matches the `wait` steps and handler jobs that are waiting for a signal, also in a select. */
   readonly awaitingSignal?: boolean;
   /** Matches the jobs and child jobs for which `needsAttention` holds. */
   readonly needsAttention?: boolean;
@@ -86,6 +89,7 @@ export interface FilteredJob extends AttentionFields, Pick<JobRecord, 'submitted
     JobRecord['spec'],
     'queue' | 'labels' | 'task' | 'array' | 'inputs' | 'limitKey' | 'uniqueKey' | 'uniqueForMs' | 'priority'
   >;
+  readonly journal?: AttentionFields['journal'] & SignalWaitFields['journal'];
   readonly keptForMs?: number | undefined;
   readonly firing?: { readonly scheduleId: string; readonly date?: string | undefined } | undefined;
   readonly part?: JobRecord['part'] | undefined;
@@ -98,7 +102,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   const { state, submittedAtMs } = job;
   const { states, queue, labels = {}, schedule = '', worker = '', sinceMs = 0, untilMs = Infinity } = filter;
   if (!matchesParent(job, filter)) return false;
-  if (filter.awaitingSignal && job.waitReason !== 'signal') return false;
+  if (filter.awaitingSignal && !awaitsSignal(job)) return false;
   if (filter.needsAttention && !needsAttention(job)) return false;
   if (states.length > 0 && !states.includes(state)) return false;
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
@@ -117,7 +121,8 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   }
   if (filter.dependentStepQueue !== undefined && !hasDependentStep(job, filter.dependentStepQueue)) return false;
   if (filter.date !== undefined && dateOf(job, filter) !== filter.date) return false;
-  return filter.text === undefined || containsText(job, filter.text);
+  if (filter.text === undefined || containsText(job, filter.text)) return true;
+  return job.part !== undefined && filter.itemMatches?.(job.part) === true;
 }
 
 /** Returns the id of the schedule that submitted the job, or the workflow or array that the job belongs to. */

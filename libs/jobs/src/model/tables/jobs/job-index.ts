@@ -1,3 +1,4 @@
+import { awaitsSignal } from '../../records/jobs/awaits-signal.js';
 import { matchesFilter, scheduleIdOf, uniqueKeysOf } from '../../records/jobs/job-filter.js';
 import { parseJobId } from '../../records/jobs/job-id.js';
 import { FINAL_JOB_STATES } from '../../records/jobs/job.js';
@@ -76,7 +77,7 @@ export class JobIndex {
   readonly uniqueKeys: JobsByUniqueKey;
   /** The jobs that have been assigned to a worker, are running or have finished. */
   readonly begun: JobList;
-  /** The `wait` steps and suspended jobs that wait for a signal. */
+  /** The jobs for which `awaitsSignal` holds. */
   readonly signalWaits: JobList;
   /** The jobs for which `needsAttention` holds. Each of them has a journal, or has been overtaken. */
   readonly attention: JobList;
@@ -119,7 +120,7 @@ export class JobIndex {
       for (const queue of dependentStepQueues(job.spec)) this.stepQueues.add(queue, job);
     if (isUnfinishedQuietTask(job)) this.quietTasks.insert(job.handle);
     else if (job.part?.quiet) this.quietTasks.remove(job.handle);
-    if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
+    if (job.waitReason !== undefined && awaitsSignal(job)) this.signalWaits.insert(job.handle);
     if ((job.journal ?? job.overtakenBy) !== undefined) this.updateAttention(job);
     if (!isIndexed(job)) return;
     this.queues.add(job.terms.queue, job);
@@ -146,7 +147,7 @@ export class JobIndex {
 
   /** Updates the indexes after the job's state changed. `from` is the previous state. */
   moved(job: JobEntry, from: JobState): void {
-    if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
+    if (job.waitReason !== undefined && awaitsSignal(job)) this.signalWaits.insert(job.handle);
     if (job.part?.quiet) return this.add(job);
     if (job.journal !== undefined) this.updateAttention(job);
     const isBegun = hasBegun(job.state);

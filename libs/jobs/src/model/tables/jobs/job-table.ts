@@ -228,7 +228,7 @@ export class JobTable {
     this.count(job, state, 1);
     job.state = state;
     if (state !== 'waiting') {
-      if (job.waitReason === 'signal') this.index.signalWaits.remove(job.handle);
+      if (job.waitReason === 'signal' || job.waitReason === 'select') this.index.signalWaits.remove(job.handle);
       job.waitReason = undefined;
       job.waitsUntilMs = 0;
       if (job.journal?.waitsFor !== undefined) job.journal = withoutWaitsFor(job.journal);
@@ -355,7 +355,7 @@ export class JobTable {
   /** Makes the job wait until the stopped handlers that it follows have returned, or until `untilMs`. */
   waitForStoppedHandlers(job: JobEntry, untilMs: number): void {
     if (job.journal?.waitsFor !== undefined) job.journal = withoutWaitsFor(job.journal);
-    if (job.waitReason === 'signal') this.index.signalWaits.remove(job.handle);
+    if (job.waitReason === 'signal' || job.waitReason === 'select') this.index.signalWaits.remove(job.handle);
     this.wait(job, 'stoppedHandler', untilMs);
   }
 
