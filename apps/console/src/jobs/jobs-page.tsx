@@ -16,12 +16,16 @@ import { FilterForm } from './filter-form.js';
 import { filterOf, type JobFilter } from './job-filter.js';
 import { SORT_TITLES } from './job-sort.js';
 import { JobTable } from './job-table.js';
+import { MatchingChildJobs } from './matching-child-jobs.js';
 
 export function JobsPage({ cluster }: { cluster: Live<Cluster> }) {
   const { searchParams } = address.value;
   const filter = filterOf(searchParams);
   // A link that was built from an unset variable must not offer to cancel the jobs of all customers.
   const hasEmptyKey = searchParams.get('limitKey') === '';
+  // The other filters either list child jobs already, or can't.
+  const { text, childJobs, worker, needsAttention, outdated } = filter;
+  const searchesChildren = text !== '' && !(childJobs || worker || needsAttention || outdated || hasEmptyKey);
   return (
     <Page title="Jobs" actions={<SubmitLink />}>
       <FilterForm filter={filter} cluster={cluster.data} />
@@ -32,6 +36,7 @@ export function JobsPage({ cluster }: { cluster: Live<Cluster> }) {
       ) : (
         <Found key={address.value.search} filter={filter} sort={parameter('sort')} pageToken={parameter('pageToken')} />
       )}
+      {searchesChildren && <MatchingChildJobs filter={filter} />}
     </Page>
   );
 }

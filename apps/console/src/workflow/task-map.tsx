@@ -10,13 +10,14 @@ import { iconOf } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
 import { useLive } from '../live/use-live.js';
 import { here, navigate, parameter } from '../shell/router.js';
-import { abridged, number } from '../text/format.js';
+import { abridged, lengthThatTellsApart, number } from '../text/format.js';
 
 /** A cell takes the first of these states that any of its tasks has, so that one failure in 10,000 is visible. */
 const BY_URGENCY = ['failed', 'running', 'ready', 'waiting', 'cancelled', 'skipped', 'succeeded'] as const;
 /** An array with more tasks than this gets a field for a task's index. */
 const MAX_WITHOUT_FIELD = 250;
-const MAX_ITEM_LENGTH = 26;
+/** Items are cut to this length, unless that would make some of them look alike. */
+const USUAL_ITEM_LENGTH = 26;
 
 /** Shows an array's tasks as cells. In a large array, a cell stands for a range of tasks, and a click zooms in. */
 export function TaskMap({ jobId, size }: { jobId: string; size: number }) {
@@ -54,6 +55,10 @@ function Cells({ jobId, ranges }: { jobId: string; ranges: readonly TaskRange[] 
   const [first] = ranges;
   const last = ranges.at(-1);
   if (first === undefined || last === undefined) return <p class="empty">There are no tasks.</p>;
+  const itemLength = lengthThatTellsApart(
+    ranges.flatMap(({ item }) => item ?? []),
+    USUAL_ITEM_LENGTH,
+  );
   return (
     <>
       <p class="muted">
@@ -64,7 +69,7 @@ function Cells({ jobId, ranges }: { jobId: string; ranges: readonly TaskRange[] 
       </p>
       <div
         class="task-cells"
-        style={{ '--characters': Math.max(...ranges.map((range) => nameOf(range).length)) }}
+        style={{ '--characters': Math.max(...ranges.map((range) => nameOf(range, itemLength).length)) }}
         onKeyDown={moveFocus}
       >
         {ranges.map((range, position) => {
@@ -82,7 +87,7 @@ function Cells({ jobId, ranges }: { jobId: string; ranges: readonly TaskRange[] 
               tabIndex={position === tabStop ? 0 : -1}
               onFocus={() => setTabStop(position)}
             >
-              <span>{nameOf(range)}</span>
+              <span>{nameOf(range, itemLength)}</span>
               <Icon name={iconOf(state)} />
               {size > 1 && <Shares range={range} />}
             </a>
@@ -102,8 +107,8 @@ function Shares({ range }: { range: TaskRange }) {
   );
 }
 
-function nameOf({ firstIndex, workerId, item }: TaskRange): string {
-  if (item !== undefined) return `${number(firstIndex)} ${abridged(item, MAX_ITEM_LENGTH)}`;
+function nameOf({ firstIndex, workerId, item }: TaskRange, itemLength: number): string {
+  if (item !== undefined) return `${number(firstIndex)} ${abridged(item, itemLength)}`;
   return workerId ?? number(firstIndex);
 }
 

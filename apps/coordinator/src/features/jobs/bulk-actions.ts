@@ -43,7 +43,7 @@ import type { EndedJobModules } from './ended-jobs.js';
 import { journalRetryModules } from './journal-retry.js';
 import { matchingJobs } from './matching-jobs.js';
 import { OwnAncestors } from './own-ancestors.js';
-import { matchingChildDates } from './runs-of-children.js';
+import { matchingChildren } from './runs-of-children.js';
 import { jobsOnlyInStore } from './stored-jobs.js';
 import type { StoredJobsModules } from './stored-jobs.js';
 
@@ -253,7 +253,8 @@ async function act(
 ): Promise<{ result: WireBulkResultInput }> {
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const byFilter = selection.jobIds.length === 0;
-  const wanted = withStates({ ...selection, filter: matchingChildDates(modules, selection.filter) }, action);
+  const filter = matchingChildren(modules, selection.filter, (spec) => maySeeSpec(call, spec));
+  const wanted = withStates({ ...selection, filter }, action);
   const found: Found = byFilter ? await find(modules, wanted, action, call) : { jobIds: selection.jobIds, skipped: [] };
   const { skipped, nextCursor } = found;
   const rest = nextCursor === undefined ? { more: false } : { more: true, nextCursor };

@@ -5,6 +5,7 @@ import type { JobRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireCountJobsResponseInput } from '@synod/wire';
+import { maySeeSpec } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
 import { notKeptOf } from '../../api/not-kept.js';
 import type { Horizons } from '../../api/not-kept.js';
@@ -14,7 +15,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { matchingJobs } from './matching-jobs.js';
 import type { MatchingModules } from './matching-jobs.js';
-import { matchingChildDates } from './runs-of-children.js';
+import { matchingChildren } from './runs-of-children.js';
 import type { RunLookupModules } from './runs-of-children.js';
 
 type CountModules = MatchingModules & RunLookupModules & Pick<RpcContext, 'reads'> & { readonly ownHistory: Horizons };
@@ -65,7 +66,8 @@ async function countJobs(
   let total = 0;
   let batches = 0;
   let partial = false;
-  for await (const jobs of matchingJobs(modules, matchingChildDates(modules, filter), call)) {
+  const withChildren = matchingChildren(modules, filter, (spec) => maySeeSpec(call, spec));
+  for await (const jobs of matchingJobs(modules, withChildren, call)) {
     total += jobs.length;
     if (groupBy !== undefined)
       for (const key of jobs.map<string>(GROUP_OF[groupBy])) counts.set(key, (counts.get(key) ?? 0) + 1);

@@ -69,7 +69,7 @@ import { listOutdated } from './list-outdated.js';
 import { listSorted } from './list-sorted.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission } from './read-submission.js';
-import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
+import { matchingChildren, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
 import { copyPayloadWarnings } from './round-notices.js';
 import type { MessageModules } from './propose-message.js';
 import { messageRpcs } from './send-message.js';
@@ -324,7 +324,7 @@ async function listHere(
     memory.keepOnly(estimateBytes(outdated.jobs));
     return { ...outdated, jobs: await mapInSlices(outdated.jobs, jobToWire) };
   }
-  const filter = matchingChildDates(modules, query.filter);
+  const filter = matchingChildren(modules, query.filter, (spec) => maySeeSpec(call, spec));
   const page = await pageOf(modules, { ...query, filter }, call, memory.count);
   const { jobs, nextPageToken } = await pageWithRunInputs(modules, page, query, (spec) => maySeeSpec(call, spec));
   memory.keepOnly(estimateBytes(jobs));

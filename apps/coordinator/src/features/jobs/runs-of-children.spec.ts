@@ -2,7 +2,7 @@ import { jobToWire } from '@synod/contracts';
 import { matchesFilter } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
-import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
+import { matchingChildren, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
 
 const DATE = '2025-03-03';
 const ANY_JOB = { states: [], queue: '' };
@@ -30,7 +30,10 @@ describe('an item of a step', () => {
   it('matches the date of its run, and no other', async () => {
     const { modules, item } = await aRun();
     const matches = (date: string) =>
-      matchesFilter(item, matchingChildDates(modules, { ...ANY_JOB, childJobs: true, date }));
+      matchesFilter(
+        item,
+        matchingChildren(modules, { ...ANY_JOB, childJobs: true, date }, () => true),
+      );
     expect([matches(DATE), matches('2025-03-04')]).toEqual([true, false]);
   });
 

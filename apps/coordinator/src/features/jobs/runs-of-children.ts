@@ -6,7 +6,7 @@ import type { JobFilter, JobId, JobRecord, JobSpec, JobsView, RunInputs } from '
 import type { History } from '../../kernel/history/history.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
-import { isChildName, leadingJobId, withDisplayNames } from '../workflows/index.js';
+import { isChildName, leadingJobId, matchingItems, withDisplayNames } from '../workflows/index.js';
 
 // Only the outermost job of a run stores what the run is for. These functions look that up for steps and array tasks.
 // A nested workflow stores its own parameters, which its steps have in place of those of the run.
@@ -28,8 +28,13 @@ interface ParentInputs {
 /** The most parents whose dates one search remembers. */
 const MAX_REMEMBERED_DATES = 10_000;
 
-/** Returns a filter whose `date` also matches the child jobs of the runs for that day. Use it for one search. */
-export function matchingChildDates(modules: RunLookupModules, filter: JobFilter): JobFilter {
+/** Returns a filter that also matches child jobs by what their parents store: dates and items. Use it for one search. */
+export function matchingChildren(modules: RunLookupModules, filter: JobFilter, maySee: MaySee): JobFilter {
+  return matchingItems(matchingChildDates(modules, filter), (jobId) => ownJob(modules, jobId), maySee);
+}
+
+/** Returns a filter whose `date` also matches the child jobs of the runs for that day. */
+function matchingChildDates(modules: RunLookupModules, filter: JobFilter): JobFilter {
   if (filter.date === undefined) return filter;
   const dates = new Map<JobId, string | undefined>();
   const findParent = (jobId: JobId) => ownJob(modules, jobId);

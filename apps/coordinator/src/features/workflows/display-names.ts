@@ -3,8 +3,7 @@ import type { ShownJob } from '@synod/contracts';
 import { childName } from '@synod/jobs';
 import type { JobId, JobRecord, JobSpec } from '@synod/jobs';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
-
-const MAX_ITEM_CHARACTERS = 60;
+import { itemLabel } from './item-labels.js';
 
 type MaySee = (spec: JobSpec) => boolean;
 
@@ -21,18 +20,16 @@ interface Place {
  * Returns the item of a step's child job in one short line. Returns undefined if the child has no item, or if the step's
  * payload is secret. No item has a masked secret, because a `forEach` that reads one fails.
  */
-export function shownItem({ spec, parts }: JobRecord, index: number): string | undefined {
-  const isSecret = spec.task.kind === 'handler' && spec.task.secretPayload === true;
-  const item = spec.broadcast || isSecret ? undefined : parts?.items[index];
-  return item ? shortened(item).replaceAll(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]+/gu, ' ') : undefined;
+export function shownItem(parent: JobRecord, index: number): string | undefined {
+  const items = readableItems(parent);
+  const item = items[index];
+  return item ? itemLabel(items, item) : undefined;
 }
 
-/** Cuts the middle of a long item, because paths and URLs often differ only at their end. */
-function shortened(item: string): string {
-  if (item.length <= MAX_ITEM_CHARACTERS) return item;
-  const half = MAX_ITEM_CHARACTERS / 2;
-  const start = item.slice(0, half - 1).replace(/[\ud800-\udbff]$/, '');
-  return `${start}…${item.slice(-half).replace(/^[\udc00-\udfff]/, '')}`;
+/** Returns the items of a step, or none if they are secret. */
+export function readableItems({ spec, parts }: JobRecord): readonly string[] {
+  const isSecret = spec.task.kind === 'handler' && spec.task.secretPayload === true;
+  return spec.broadcast || isSecret ? [] : (parts?.items ?? []);
 }
 
 /** Formats a child job's name with the items on the way to it, as in `each.2.copy.1 (eu, customers)`. */

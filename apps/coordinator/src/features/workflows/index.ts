@@ -23,6 +23,7 @@ export { withRunKeys } from './corrected-keys.js';
 export { correctedRetry, describeCorrection, hasScheduleChanged, withRunValues } from './corrected-retry.js';
 export { retryOfCorrectedRun } from './corrected-run.js';
 export { itemsOnWayTo, nameWithItems, shownItem, showsItemsOf, withDisplayNames } from './display-names.js';
+export { matchingItems } from './item-search.js';
 export { withInnerSignals } from './inner-signals.js';
 export { withMarks } from './marked-steps.js';
 export { locateSteps, pathOfTarget } from './retry-scope.js';
