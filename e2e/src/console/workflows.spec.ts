@@ -153,6 +153,18 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     await see(card('Progress'), '1 succeeded');
   });
 
+  it('items that are objects are named and found by the field that tells them apart', async () => {
+    const bucket = 's3://exports/monthly/2026/december';
+    const items = ['acme', 'globex'].map((customer) => JSON.stringify({ from: bucket, customer, to: bucket }));
+    const { jobId } = await cluster.client.submit({ workflow: { steps: [{ name: 'bill', items, job: sh('true') }] } });
+    await cluster.client.wait(jobId);
+    await page.goto(`${base}/jobs/${jobId}.bill`);
+    await see(page, '0 customer=acme', '1 customer=globex');
+    await page.goto(`${base}/jobs?text=globex`);
+    await see(card('Matching steps and items'), 'task 1 (customer=globex)');
+    expect(await page.getByText('customer=acme').count()).toBe(0);
+  });
+
   it('a failed inner step is marked as succeeded on the page of its workflow', async () => {
     const steps = [{ name: 'inner', job: chain(['false', 'true']) }];
     const { jobId } = await cluster.client.submit({ workflow: { steps } });
@@ -238,7 +250,7 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
       expect(await pageFlaws(page)).toEqual([]);
 
       await page.goto(`${base}/approvals`);
-      await press(page, 'Approve');
+      await press(page.getByRole('listitem').filter({ hasText: jobId }), 'Approve');
       await fill(page, { Comment: 'looks good' });
       await confirm(page, 'Approve');
       await page.goto(`${base}/jobs/${jobId}`);
@@ -289,11 +301,17 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     try {
       const { jobId } = await client.submit(trip.job(null));
       await client.send(jobId, 'note', MARKUP);
-      await client.send(jobId, 'guest', 'Ada');
       await page.goto(`${base}/jobs/${jobId}`);
       await see(card('Journal'), 'Its next try is due');
       await press(page, 'Run now');
-      await see(card('Journal'), '2 tries', '"Ada"', 'It waits for the topic paid');
+      await see(card('Journal'), '2 tries', 'It waits for the topic guest');
+      await press(page, 'Send a message');
+      await fill(page, { Data: 'Ada' });
+      await press(page, 'Send the message');
+      await see(page.getByRole('dialog'), 'The data must be JSON');
+      await fill(page, { Data: '"Ada"' });
+      await confirm(page, 'Send the message');
+      await see(card('Journal'), '"Ada"', 'It waits for the topic paid');
       await see(card('Mailbox'), '1 unread message', MARKUP);
 
       await press(page, 'Cancel');
@@ -319,7 +337,7 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
   it("a racing job's page follows its published value, keeps its progress, and gives its select a signal", async () => {
     const { client, addresses, token } = cluster;
     const pack = defineHandler<null>('never-packed');
-    const cart = defineHandler<null>('cart');
+    const cart = defineHandler<string>('cart');
     const handler = cart.handler(async ({ start, select, publish, progress }) => {
       progress(0.4, 'packing');
       const packing = await start('pack', pack.job(null));
@@ -334,7 +352,7 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     const worker = new SynodWorker({ addresses, token, workerId: 'carts', handlers: [handler], log: false });
     await worker.start();
     try {
-      const { jobId } = await client.submit(cart.job(null));
+      const { jobId } = await client.submit(cart.job('cart-7'));
       await page.goto(`${base}/jobs/${jobId}`);
       await see(card('Journal'), 'It waits for the signal stop or the call pack or a message with the topic add');
       await client.send(jobId, 'add', 'tea');
@@ -346,8 +364,14 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
       expect((await client.progress(jobId, { follow: false }).next()).value).toMatchObject({ fraction: 0.4 });
       expect(await pageFlaws(page)).toEqual([]);
 
-      await press(page, 'Give the signal stop');
+      await page.goto(`${base}/approvals`);
+      const listed = page.getByRole('listitem').filter({ hasText: jobId });
+      await see(listed, 'Waits for the signal stop', '"cart-7"', '{"items":["tea"]}');
+      expect(await pageFlaws(page)).toEqual([]);
+      await press(listed, 'Give the signal stop');
+      await see(page.getByRole('dialog'), jobId, '"cart-7"');
       await confirm(page, 'Give the signal');
+      await page.goto(`${base}/jobs/${jobId}`);
       await see(card('Journal'), 'The signal stop won.', 'It won next-1, and stays given.');
       expect((await client.wait(jobId)).published).toEqual({ items: ['tea'] });
       const overHttp = await fetch(`${base}/v1/jobs/${jobId}`, { headers: { authorization: `Bearer ${token}` } });

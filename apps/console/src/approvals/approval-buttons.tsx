@@ -6,6 +6,7 @@ import { Dialog, DialogButton } from '../components/dialog.js';
 import { Field, useFields } from '../components/fields.js';
 import { Facts } from '../components/layout.js';
 import { runFacts } from '../job/parameter-values.js';
+import { HandlerFacts } from './handler-facts.js';
 
 /** A workflow step or a handler that waits for a signal. */
 export interface Approval {
@@ -16,7 +17,8 @@ export interface Approval {
   readonly target: string;
   /** The name of the step, or of the handler's wait. */
   readonly name: string;
-  readonly isHandler?: boolean;
+  /** Set if a handler is what waits. */
+  readonly handlerJobId?: string;
   readonly prompt: string;
   readonly queue: string | undefined;
   /** The title of the step's workflow, or of the handler's job. */
@@ -62,7 +64,7 @@ export function ApprovalButtons({ approval }: { approval: Approval }) {
 function SignalDialog({ approval, reject }: { approval: Approval; reject: boolean }) {
   const [{ reason, data }, bind] = useFields({ reason: '', data: '' });
   const verb = reject ? 'Reject' : 'Approve';
-  const words = approval.isHandler ? HANDLER_WORDS : STEP_WORDS;
+  const words = approval.handlerJobId ? HANDLER_WORDS : STEP_WORDS;
   const run = async () => {
     const body = { reject, reason, data: data.trim() };
     const { warning } = await change<{ warning?: string }>('POST', path`/v1/jobs/${approval.target}:signal`, body);
@@ -75,6 +77,7 @@ function SignalDialog({ approval, reject }: { approval: Approval; reject: boolea
       <p>
         The {words.noun} <strong>{approval.name}</strong> of {approval.run} {reject ? words.rejected : words.approved}
       </p>
+      {approval.handlerJobId && <HandlerFacts jobId={approval.handlerJobId} />}
       <Facts of={runFacts(approval.job)} />
       <Field label="Comment" hint={`Optional. Kept with the ${words.noun} and in the audit log.`} {...bind('reason')} />
       {!reject && (

@@ -6,7 +6,7 @@ import { useLive } from '../live/use-live.js';
 import { here, parameter } from '../shell/router.js';
 import { WaitingJob } from './waiting-steps.js';
 
-/** Each row also loads its workflow, so a page is short. */
+/** Each row also loads its job or its workflow, so a page is short. */
 const PAGE_SIZE = 20;
 
 export function ApprovalsPage() {
@@ -24,13 +24,13 @@ export function ApprovalsPage() {
                   ? 'Nothing on this page waits for approval.'
                   : 'Nothing waits for approval.'}
                 <br />A workflow step with <code>{'wait: {prompt: Deploy?}'}</code> appears here when its turn comes. So
-                does a handler that calls <code>waitForSignal</code>.
+                does a handler that calls <code>waitForSignal</code>, or <code>select</code> with a signal.
               </p>
             ) : (
               <ul class="stack" aria-label="Waiting for approval">
                 {jobs.map((job) => (
                   <li key={job.jobId}>
-                    <WaitingJob job={job} />
+                    <WaitingJob job={job} isListed />
                   </li>
                 ))}
               </ul>

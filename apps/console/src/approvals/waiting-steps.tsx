@@ -1,31 +1,49 @@
 import type { ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Job, JournalEntry } from '../api/types.js';
+import type { Job } from '../api/types.js';
+import { Facts } from '../components/layout.js';
 import { Ago, Took } from '../components/marks.js';
 import { useAncestors } from '../job/job-crumbs.js';
 import { awaitedEntry } from '../journal/entries.js';
+import { SelectButtons } from '../journal/select-details.js';
+import { sourcesText } from '../journal/selects.js';
 import { counted } from '../text/format.js';
 import { jobTitle, nameInRun } from '../text/job-title.js';
 import { timeOf } from '../text/times.js';
 import { ApprovalButtons, questionOf, type Approval } from './approval-buttons.js';
+import { HandlerFacts } from './handler-facts.js';
 
 const MAX_SHOWN_STEPS = 5;
 
-/** Shows a job that waits for a signal: a workflow's `wait` step, or a suspended handler. */
-export function WaitingJob({ job }: { job: Job }) {
-  const entry = awaitedEntry(job);
-  return entry ? <WaitingHandler job={job} entry={entry} /> : <WaitingStep job={job} />;
+interface Props {
+  readonly job: Job;
+  /** Whether the card stands among others, and so must say which job it is about. */
+  readonly isListed?: boolean;
 }
 
-function WaitingHandler({ job, entry }: { job: Job; entry: JournalEntry }) {
-  const { name, prompt, startedAtMs, untilMs } = entry;
+/** Shows a job that waits for a signal: a workflow's `wait` step, or a suspended handler. */
+export function WaitingJob({ job, isListed = false }: Props) {
+  const entry = awaitedEntry(job);
+  if (entry === undefined) return <WaitingStep job={job} isListed={isListed} />;
+  const { jobId, revision, spec } = job;
+  const { kind, name, prompt, startedAtMs, untilMs } = entry;
   const run = job.displayName ? (nameInRun(job) ?? '') : jobTitle(job);
-  const target = `${job.jobId}.${name}`;
+  const link = <a href={withBase(path`/jobs/${jobId}`)}>{run}</a>;
+  const waited = <Waited sinceMs={startedAtMs} untilMs={untilMs} />;
+  const facts = isListed && <HandlerFacts jobId={jobId} revision={revision} />;
+  if (kind === 'select') {
+    const buttons = <SelectButtons job={job} entry={entry} />;
+    return (
+      <WaitCard title={`Waits for ${sourcesText(entry)}`} job={job} facts={facts} buttons={buttons}>
+        {link} has waited in the select <strong>{name}</strong> {waited}
+      </WaitCard>
+    );
+  }
+  const approval = { target: `${jobId}.${name}`, name, prompt, queue: spec?.queue, run, job, handlerJobId: jobId };
   return (
-    <ApprovalCard approval={{ target, name, prompt, queue: job.spec?.queue, run, job, isHandler: true }}>
-      <a href={withBase(path`/jobs/${job.jobId}`)}>{run}</a> has waited for the signal <strong>{name}</strong>{' '}
-      <Waited sinceMs={startedAtMs} untilMs={untilMs} />
+    <ApprovalCard approval={approval} facts={facts}>
+      {link} has waited for the signal <strong>{name}</strong> {waited}
     </ApprovalCard>
   );
 }
@@ -45,7 +63,7 @@ function Waited({ sinceMs, untilMs = '0' }: { sinceMs: string; untilMs: string |
 }
 
 /** Shows a step that waits for a signal, given the step's own job. */
-function WaitingStep({ job }: { job: Job }) {
+function WaitingStep({ job, isListed }: Props) {
   const { jobId, parent = '', spec, submittedAtMs, waitsUntilMs } = job;
   const step = nameInRun(job) ?? '';
   const [workflow] = useAncestors(job);
@@ -60,6 +78,7 @@ function WaitingStep({ job }: { job: Job }) {
         run,
         job: workflow?.jobId === parent ? workflow : job,
       }}
+      facts={isListed && <Facts of={{ Run: <span class="mono">{workflow?.jobId ?? parent}</span> }} />}
     >
       Step <strong>{step}</strong> of <a href={withBase(path`/jobs/${workflow?.jobId ?? parent}`)}>{run}</a> has waited{' '}
       <Waited sinceMs={submittedAtMs} untilMs={waitsUntilMs} />
@@ -73,7 +92,11 @@ export function WaitingSteps({ workflow }: { workflow: Job }) {
   return (
     <>
       {waiting.slice(0, MAX_SHOWN_STEPS).map((step) => (
-        <ApprovalCard key={step.jobId} approval={approvalOfStep(workflow, step)}>
+        <ApprovalCard
+          key={step.jobId}
+          approval={approvalOfStep(workflow, step)}
+          facts={step.signalName && <HandlerFacts jobId={step.jobId} />}
+        >
           Step <strong>{step.displayName}</strong> waits for{' '}
           {step.signalName ? `the signal ${step.signalName}` : 'approval'}.
         </ApprovalCard>
@@ -104,20 +127,38 @@ export function signalWaitsOf({ parts }: Job): SignalWait[] {
 function approvalOfStep(workflow: Job, { jobId, displayName, prompt, signalName }: SignalWait): Approval {
   const shared = { prompt, queue: workflow.spec?.queue, run: jobTitle(workflow), job: workflow };
   return signalName
-    ? { ...shared, target: `${jobId}.${signalName}`, name: signalName, isHandler: true }
+    ? { ...shared, target: `${jobId}.${signalName}`, name: signalName, handlerJobId: jobId }
     : { ...shared, target: jobId, name: displayName };
 }
 
-function ApprovalCard({ approval, children }: { approval: Approval; children: Children }) {
-  const { nominalMs } = approval.job;
+function ApprovalCard({ approval, facts, children }: { approval: Approval; facts: Children; children: Children }) {
+  const buttons = <ApprovalButtons approval={approval} />;
+  return (
+    <WaitCard title={questionOf(approval)} job={approval.job} facts={facts} buttons={buttons}>
+      {children}
+    </WaitCard>
+  );
+}
+
+interface CardProps {
+  readonly title: string;
+  readonly job: Job;
+  readonly facts: Children;
+  readonly buttons: Children;
+  /** Says what has waited for how long. */
+  readonly children: Children;
+}
+
+function WaitCard({ title, job: { nominalMs }, facts, buttons, children }: CardProps) {
   return (
     <div class="card row spread approval">
       <div class="approval-text">
-        <p class="approval-question">{questionOf(approval)}</p>
+        <p class="approval-question">{title}</p>
         <p class="muted">{children}</p>
         {nominalMs && <p class="muted">Its run was scheduled for {timeOf(nominalMs)}.</p>}
+        {facts}
       </div>
-      <ApprovalButtons approval={approval} />
+      {buttons}
     </div>
   );
 }

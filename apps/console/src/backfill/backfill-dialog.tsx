@@ -1,6 +1,7 @@
 import type { ComponentChildren as Children } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { path } from '../api/paths.js';
+import { randomKey } from '../api/random-key.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Backfilled, Schedule } from '../api/types.js';
@@ -88,13 +89,4 @@ export function BackfillDialog({ schedule: { scheduleId, spec }, period: given, 
 
 function describeResult({ fired, skipped, warnings }: Backfilled): string {
   return [`${number(fired)} fired, ${number(skipped)} skipped.`, ...warnings].join(' ');
-}
-
-/**
- * Returns a key that the cluster recognizes as generated, so that it takes no room from users' keys. `crypto.randomUUID`
- * is missing on pages that are served without TLS.
- */
-function randomKey(): string {
-  const digit = () => (crypto.getRandomValues(new Uint8Array(1))[0] ?? 0) % 16;
-  return `synod-auto-${'00000000-0000-0000-0000-000000000000'.replaceAll('0', () => digit().toString(16))}`;
 }

@@ -16,6 +16,7 @@ import { Messages } from './messages.js';
 import { RetryFromEntry } from './retry-buttons.js';
 import { SelectDetails } from './select-details.js';
 import { isSelect } from './selects.js';
+import { SendMessageButton } from './send-message.js';
 import { Value } from './value.js';
 
 /** What happens at an open entry's time, where it doesn't time out. */
@@ -74,7 +75,12 @@ function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
     <div class="journal-outcome">
       {prompt && <p>{prompt}</p>}
       {isSelect(entry) && !entry.cancelled && <SelectDetails job={job} entry={entry} isOpen={isOpen} />}
-      {isOpen && kind === 'receive' && topics.length > 0 && <p>It waits for the topic {topics.join(' or ')}.</p>}
+      {isOpen && kind === 'receive' && (
+        <div class="row">
+          <p>It waits for {topics.length > 0 ? `the topic ${topics.join(' or ')}` : 'a message with any topic'}.</p>
+          <SendMessageButton job={job} entry={entry} />
+        </div>
+      )}
       {isOpen && untilMs && (
         <p>
           {UNTIL_TEXTS[kind] ?? 'It times out'} <Ago timeMs={untilMs} />.

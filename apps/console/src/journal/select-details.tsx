@@ -2,29 +2,37 @@ import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job, JournalEntry } from '../api/types.js';
+import { HandlerFacts } from '../approvals/handler-facts.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
 import { Field, useFields } from '../components/fields.js';
 import { sourcesText, winnerText } from './selects.js';
+import { SendMessageButton } from './send-message.js';
 
-/** Shows the sources and the winner of a `select` or `cancelCall`. An open select has a button for each signal. */
+/** Shows the sources and the winner of a `select` or `cancelCall`. */
 export function SelectDetails({ job, entry, isOpen }: { job: Job; entry: JournalEntry; isOpen: boolean }) {
-  const { signals = [] } = entry;
   const winner = winnerText(entry);
   return (
     <>
       <p>
         {isOpen ? 'It waits' : 'It waited'} for {sourcesText(entry)}. {winner && <strong>{winner}</strong>}
       </p>
-      {isOpen && signals.length > 0 && may('signalJob', job.spec?.queue) && (
-        <div class="row">
-          {signals.map((name) => (
-            <DialogButton key={name} class="small" dialog={<SignalDialog jobId={job.jobId} name={name} />}>
-              Give the signal {name}
-            </DialogButton>
-          ))}
-        </div>
-      )}
+      {isOpen && <SelectButtons job={job} entry={entry} />}
     </>
+  );
+}
+
+/** The buttons that end an open select: one for each signal, and one for a message. */
+export function SelectButtons({ job, entry }: { job: Job; entry: JournalEntry }) {
+  const signals = may('signalJob', job.spec?.queue) ? entry.signals : [];
+  return (
+    <div class="row select-buttons">
+      {signals.map((name) => (
+        <DialogButton key={name} class="small" dialog={<SignalDialog jobId={job.jobId} name={name} />}>
+          Give the signal {name}
+        </DialogButton>
+      ))}
+      <SendMessageButton job={job} entry={entry} />
+    </div>
   );
 }
 
@@ -37,6 +45,7 @@ function SignalDialog({ jobId, name }: { jobId: string; name: string }) {
   return (
     <Dialog title={`Give the signal ${name}`} confirm="Give the signal" run={run}>
       <p>The signal can't be taken back, and the job's later selects get it too.</p>
+      <HandlerFacts jobId={jobId} />
       <Field label="Comment" hint="Optional. Kept with the signal and in the audit log." {...bind('reason')} />
       <Field label="Data" type="lines" hint="Optional. JSON, which the select returns." {...bind('data')} />
     </Dialog>
