@@ -10,12 +10,12 @@ const invalid = (...violations: [field: string, description: string][]) =>
 it.each([
   ['toMs', 'is before the start', '“Through” is before the start.'],
   ['fromMs', 'must be an integer from 1 to 2^53 - 1, not "-5"', '“From” must be a time after the start of 1970.'],
-  ['maxRunning', 'must be at most 9', '“Runs at once” must be at most 9.'],
+  ['maxRunning', 'must be <= 9', '“Runs at once” must be at most 9.'],
   ['settings.maxRunning', 'must be at most 9', '“Jobs at once” must be at most 9.'],
   ['settings.ratePerKey.burst', 'must be at most 9', '“Burst by key” must be at most 9.'],
   ['filter.limitKey', 'has 300 characters', '“Limit key” has 300 characters.'],
   ['settings.queues[1]', 'must be a name', '“Queues” must be a name.'],
-  ['timing.cron.expression', 'the minute 61 is too high', '“Cron expression”: the minute 61 is too high.'],
+  ['timing.cron.expression', 'The minute 61 is too high.', '“Cron expression”: The minute 61 is too high.'],
   [
     'spec.lateMs',
     'must be an integer from 1000 to 60000 ms, not 500',
@@ -26,6 +26,8 @@ it.each([
     'must be at most 366 days, not 34560000000 ms',
     '“Keep failed” must be at most 366 days, not 400d.',
   ],
+  ['spec.job.startToCloseTimeoutMs', 'must be <= 4294967295', '“Timeout” is too long.'],
+  ['timing.interval.everyMs', 'Allowed are seconds from 1 s.', '“Every”: Allowed are seconds from 1 s.'],
   ['specs[0].paramValues["who"]', 'must match [a-z]+', 'who must match [a-z]+.'],
   ['specs[3].exec.cwd', 'is too long', 'specs[3].exec.cwd: is too long.'],
 ])('a violation of %s is worded for the person who has typed the value', (field, description, text) => {

@@ -83,13 +83,14 @@ function violationText({ field, description }: Violation): string {
   if (field === '') return description;
   if (FILE_FIELD.test(field)) return `${field}: ${description}`;
   const label = `“${labelOf(field)}”`;
+  // The parser of cron expressions and intervals answers in whole sentences, which can't continue the label.
+  if (description.endsWith('.')) return `${label}: ${description.slice(0, -1)}`;
   if (TIME_FIELD.test(field) && description.startsWith('must be'))
     return `${label} must be a time after the start of 1970`;
-  const problem = field.endsWith('Ms') ? withDurations(description) : description;
-  // A description that is a clause of its own, as that of a cron expression is, can't continue the label.
-  return /^(must|is|has|needs|can't|makes|contains|does|goes) /.test(problem)
-    ? `${label} ${problem}`
-    : `${label}: ${problem}`;
+  // Such a bound is that of the number's type, and the duration's own limit is lower.
+  if (field.endsWith('Ms') && description.startsWith('must be <=')) return `${label} is too long`;
+  const problem = description.replace('must be <=', 'must be at most').replace('must be >=', 'must be at least');
+  return `${label} ${field.endsWith('Ms') ? withDurations(problem) : problem}`;
 }
 
 function labelOf(field: string): string {
@@ -103,7 +104,5 @@ function labelOf(field: string): string {
 function withDurations(description: string): string {
   return description
     .replace('an integer from', 'from')
-    .replaceAll(/(?<=\b(?:from|to|not) )(\d+)(?: ms)?\b(?![a-z^]| days)|\b(\d+) ms\b/g, (_, bound, other) =>
-      exactly(String(bound ?? other)),
-    );
+    .replaceAll(/(?<= )(\d+)(?: ms\b|(?=,| to |$))/g, (_, durationMs: string) => exactly(durationMs));
 }
