@@ -247,8 +247,12 @@ describeWithNginx('behind nginx: 3 coordinators with TLS and tokens', () => {
       visitor.context.on('request', (request) => requested.push(request.url()));
       const page = await visitor.open(`${publicUrl}/jobs`, cluster.token);
       await cluster.process('c1').end('SIGKILL');
-      await cluster.client.submit(JOB);
-      await see(page, 'echo hello proxy', 'Live from');
+      const { jobId } = await cluster.client.submit(JOB);
+      await follow(page, /echo hello proxy/);
+      await press(page, 'Cancel');
+      await confirm(page, 'Cancel the job');
+      expect(await cluster.client.get(jobId)).toMatchObject({ state: 'cancelled' });
+      await see(page, 'Live from');
       expect(requested.filter((url) => !url.startsWith(`${publicUrl}/`))).toEqual([]);
       expect(visitor.faults).toEqual([]);
     });

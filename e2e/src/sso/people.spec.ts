@@ -1,4 +1,3 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
@@ -7,7 +6,8 @@ import { SynodClient } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
 import { confirm, press } from '../harness/browser.js';
 import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
-import { Authority, freePorts, killOnExit, launchChromium, LocalCluster, see, until, Visitor } from '../index.js';
+import { Authority, freePorts, launchChromium, LocalCluster, see, Visitor } from '../index.js';
+import { logInAtProvider, startOidcProvider, type OidcProvider } from './oidc-provider.js';
 import { OVER_SSH, Terminal } from './terminal.js';
 
 const CONSOLE_HOST = 'console.example.test';
@@ -26,8 +26,7 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
   let cluster: LocalCluster;
   let browser: Browser;
   let proxies: Server[];
-  let provider: ChildProcess;
-  let providerOutput = '';
+  let provider: OidcProvider;
   let issuer: string;
   let consoleUrl: string;
   /** The proxy in front of the coordinators' `--token-listen`. */
@@ -58,12 +57,7 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
       { ...client, client_id: 'synod', token_endpoint_auth_method: 'none' },
       { ...client, client_id: 'synod-with-secret', client_secret: CLIENT_SECRET },
     ];
-    const args = [port, clients, ACCOUNTS].map((argument) => JSON.stringify(argument));
-    provider = spawn(process.execPath, [join(__dirname, 'programs/provider.mjs'), ...args]);
-    killOnExit(provider);
-    for (const stream of [provider.stdout, provider.stderr])
-      stream?.on('data', (data: Buffer) => (providerOutput += data.toString()));
-    await until('the provider', () => /^ready$/m.exec(providerOutput) ?? undefined);
+    provider = await startOidcProvider(port, clients, ACCOUNTS);
   }
 
   async function setProvider(client = 'audience: synod'): Promise<void> {
@@ -89,12 +83,6 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
     await press(page, 'Sign in with company');
     await page.waitForURL(`${issuer}/**`);
     return page;
-  }
-
-  async function logInAtProvider(page: Page, login: keyof typeof ACCOUNTS): Promise<void> {
-    await page.locator('[name=login]').fill(login);
-    await page.locator('[name=password]').fill('any');
-    await press(page, 'Sign-in', 'Continue');
   }
 
   /** Waits until the console has a session, and returns its token. */
@@ -155,7 +143,7 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
   });
   afterAll(async () => {
     anonymous.close();
-    provider.kill();
+    provider.stop();
     await Promise.all([browser.close(), cluster.stop()]);
     for (const proxy of proxies) proxy.close();
     authority.remove();
@@ -352,7 +340,7 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
   });
 
   test('after all these sign-ins, the logs of the coordinators have no code, token or client secret', () => {
-    const issued = providerOutput.match(/(?<=^issued ).+/gm) ?? [];
+    const issued = provider.output().match(/(?<=^issued ).+/gm) ?? [];
     const logs = COORDINATORS.map((id) => readFileSync(join(cluster.directory, 'logs', `${id}.log`), 'utf8')).join();
     expect(issued).not.toEqual([]);
     expect([CLIENT_SECRET, ...issued, ...sessionTokens].filter((secret) => logs.includes(secret))).toEqual([]);
