@@ -204,6 +204,7 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
     await see(row, 'drained', 'Gets no jobs: new kernel');
     await press(row, 'Return to service');
     await see(row, 'online');
+    expect(await row.locator(':focus').textContent()).toBe('Cordon');
   });
 
   it('cluster: shows the unreachable member, and transfers leadership', async () => {
@@ -227,9 +228,17 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
 
   it('leaves a coordinator that hangs, reports that there is no leader, and finally that no coordinator answers', async () => {
     await Promise.all(cluster.agentIds().map((id) => cluster.process(id).end('SIGTERM')));
+    await follow(page, 'Schedules', 'backup');
+    await press(page, 'Edit');
     const hanging = (await page.getByText('Live from').innerText()).slice(-2);
     process.kill(cluster.process(hanging).pid, 'SIGSTOP');
     try {
+      await see(page.getByRole('dialog'), 'The cluster is unavailable');
+      await confirm(page, 'Close');
+      await page.getByRole('contentinfo').scrollIntoViewIfNeeded();
+      const banner = await page.getByRole('alert').filter({ hasText: 'The cluster is unavailable' }).boundingBox();
+      expect(await page.evaluate('scrollY')).toBeGreaterThan(200);
+      expect(banner?.y).toBeGreaterThanOrEqual(0);
       await follow(page, 'Overview');
       await see(page.locator('.verdict'), 'is unavailable', /no leader|No coordinator leads/);
     } finally {

@@ -297,6 +297,26 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     });
   });
 
+  it('a taken name, a reversed period and too large a backfill are refused in the words of their forms', async () => {
+    await cluster.client.schedules.set('taken', { cron: '* * * * *', job: sh('true') }, { paused: true });
+    const dialog = page.getByRole('dialog');
+    await page.goto(`${base}/schedules`);
+    await press(page, 'New schedule');
+    await fill(dialog, { Name: 'taken', 'Shell command': 'false' });
+    await press(dialog, 'Save');
+    await see(dialog, 'There is already a schedule named taken.');
+
+    await page.goto(`${base}/schedules/taken`);
+    await press(page, 'Backfill');
+    await fill(dialog, { From: '2025-03-01T00:00', Through: '2025-01-01T00:00' });
+    await see(dialog, '“Through” is before the start');
+    expect(await dialog.getByRole('button').allTextContents()).toEqual(['Close']);
+    await fill(dialog, { Through: '2025-06-01T00:00' });
+    await see(dialog, 'This backfill has more than');
+    expect(await dialog.getByRole('button').allTextContents()).toEqual(['Close']);
+    await cluster.client.schedules.delete('taken');
+  });
+
   it('a finished job is deleted from its page', async () => {
     const { client } = cluster;
     const { jobId } = await client.submit(sh('true'));

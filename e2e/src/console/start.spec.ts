@@ -154,6 +154,16 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await see(page, 'hello bob');
   });
 
+  it('a pasted file whose jobs would be refused has no Submit button', async () => {
+    await cluster.client.queues.set('capped', { maxUnfinished: 1 });
+    await page.goto(`${base}/submit`);
+    await fill(page, { 'Job file': '- {exec: [a], queue: capped}\n- {exec: [b], queue: capped}' });
+    await press(page, 'Check');
+    const preview = region('This file can’t be submitted');
+    await see(preview, 'would be refused');
+    expect(await preview.getByRole('button').count()).toBe(0);
+  });
+
   it('one step is approved in the list, and another is rejected on the page of its workflow', async () => {
     const first = await cluster.client.submit(release('release-1'));
     const second = await cluster.client.submit(release('release-2'));

@@ -101,7 +101,10 @@ describeWithChromium('names, counts and alerts in the console (1 coordinator)', 
     await press(busiest, 'Pause');
     await fill(page, { Reason: 'unpaid' });
     await confirm(page, 'Pause it');
-    await see(configured, MARKUP, 'Paused: unpaid');
+    await see(configured, MARKUP, 'Paused: unpaid', 'The queue can be reset only after');
+    const reset = page.getByRole('button', { name: 'Reset' });
+    await reset.waitFor({ state: 'detached' });
+    await busiest.locator(':focus', { hasText: 'Resume' }).waitFor();
 
     await follow(busiest, MARKUP);
     await follow(page.getByRole('row').filter({ hasText: 'ready' }), /sleep 3600/);
@@ -114,6 +117,9 @@ describeWithChromium('names, counts and alerts in the console (1 coordinator)', 
     await press(configured, 'Resume');
     await see(busiest, 'At its concurrency limit');
     expect(await configured.count()).toBe(0);
+    await reset.waitFor();
+    // The card with the pressed button is gone, so the focus is on the card that has taken its place.
+    expect(await page.locator('section:focus').count()).toBe(1);
   });
 
   it('the keys with their own limits are listed in pages, below the busiest keys', async () => {

@@ -176,6 +176,19 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded' });
   });
 
+  it('a failed inner workflow offers its retries only after the outer run has ended', async () => {
+    const steps = [
+      { name: 'inner', job: chain(['false']) },
+      { name: 'approve', job: { wait: { prompt: 'Go on?' } } },
+    ];
+    const { jobId } = await cluster.client.submit({ workflow: { steps } });
+    await page.goto(`${base}/jobs/${jobId}.inner`);
+    await see(page, `It can be retried after its run ${jobId} has ended.`);
+    expect(await page.getByRole('button', { name: /^(Retry|Mark)/ }).count()).toBe(0);
+    await cluster.client.signal(`${jobId}.approve`);
+    await page.getByRole('button', { name: 'Retry from here: s0' }).waitFor();
+  });
+
   it("a schedule's nested step opens in place, where 26 long names fit a phone and stay apart", async () => {
     const names = Array.from({ length: 26 }, (_, index) => `load_the_daily_partition_of_warehouse_${index}`);
     const inner = { workflow: { steps: names.map((name) => ({ name, job: sh('true') })) } };
