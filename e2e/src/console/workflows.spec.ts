@@ -160,6 +160,7 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     await cluster.client.wait(jobId);
     await page.goto(`${base}/jobs/${jobId}.bill`);
     await see(page, '0 customer=acme', '1 customer=globex');
+    expect(await pageFlaws(page)).toEqual([]);
     await page.goto(`${base}/jobs?text=globex`);
     await see(card('Matching steps and items'), 'task 1 (customer=globex)');
     expect(await page.getByText('customer=acme').count()).toBe(0);

@@ -84,6 +84,7 @@ export type {
   ScheduleDay,
   ScheduleDays,
   ScheduleTime,
+  UncountedRun,
   LogStreamName,
   LogTime,
   MailboxMessage,

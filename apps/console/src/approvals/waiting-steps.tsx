@@ -7,7 +7,7 @@ import { Ago, Took } from '../components/marks.js';
 import { useAncestors } from '../job/job-crumbs.js';
 import { awaitedEntry } from '../journal/entries.js';
 import { SelectButtons } from '../journal/select-details.js';
-import { sourcesText } from '../journal/selects.js';
+import { signalsText } from '../journal/selects.js';
 import { counted } from '../text/format.js';
 import { jobTitle, nameInRun } from '../text/job-title.js';
 import { timeOf } from '../text/times.js';
@@ -35,8 +35,10 @@ export function WaitingJob({ job, isListed = false }: Props) {
   if (kind === 'select') {
     const buttons = <SelectButtons job={job} entry={entry} />;
     return (
-      <WaitCard title={`Waits for ${sourcesText(entry)}`} job={job} facts={facts} buttons={buttons}>
+      <WaitCard title={`Waits for ${signalsText(entry)}`} job={job} facts={facts} buttons={buttons}>
         {link} has waited in the select <strong>{name}</strong> {waited}
+        {entry.calls.length > 0 && ' A call can end that wait too.'}
+        {entry.topics.length > 0 && ' A message can end that wait too.'}
       </WaitCard>
     );
   }

@@ -10,9 +10,7 @@ export function UncountedRuns({ runs }: { runs: readonly UncountedRun[] }) {
   if (runs.length === 0) return null;
   return (
     <>
-      <p class="muted">
-        These runs don’t count for the day. Only a run with the default parameters, for one of the day’s times, does.
-      </p>
+      <p class="muted">These runs don’t count for the day:</p>
       <ul class="uncounted-runs" aria-label="Runs that don’t count">
         {runs.map(({ jobId, nominalMs, state, reason }) => (
           <li key={jobId}>

@@ -23,9 +23,6 @@ export function JobsPage({ cluster }: { cluster: Live<Cluster> }) {
   const filter = filterOf(searchParams);
   // A link that was built from an unset variable must not offer to cancel the jobs of all customers.
   const hasEmptyKey = searchParams.get('limitKey') === '';
-  // The other filters either list child jobs already, or can't.
-  const { text, childJobs, worker, needsAttention, outdated } = filter;
-  const searchesChildren = text !== '' && !(childJobs || worker || needsAttention || outdated || hasEmptyKey);
   return (
     <Page title="Jobs" actions={<SubmitLink />}>
       <FilterForm filter={filter} cluster={cluster.data} />
@@ -36,9 +33,14 @@ export function JobsPage({ cluster }: { cluster: Live<Cluster> }) {
       ) : (
         <Found key={address.value.search} filter={filter} sort={parameter('sort')} pageToken={parameter('pageToken')} />
       )}
-      {searchesChildren && <MatchingChildJobs filter={filter} />}
+      {!hasEmptyKey && searchesOnlyWholeJobs(filter) && <MatchingChildJobs filter={filter} />}
     </Page>
   );
+}
+
+/** Whether the filter searches for a text, in a list without child jobs. Only whole runs can be outdated. */
+function searchesOnlyWholeJobs({ text, childJobs, worker, needsAttention, outdated }: JobFilter): boolean {
+  return text !== '' && !(childJobs || worker || needsAttention || outdated);
 }
 
 function Found({ filter, sort, pageToken }: { filter: JobFilter; sort: string; pageToken: string }) {
@@ -53,6 +55,7 @@ function Found({ filter, sort, pageToken }: { filter: JobFilter; sort: string; p
   const clear = () => select({ ids: [] });
   // Counts and bulk actions don't take `outdated` or `sort`, so they would reach other jobs than the list shows.
   const offersActions = ids.length > 0 || (filter.outdated === '' && sort === '');
+  const noMatch = searchesOnlyWholeJobs(filter) ? 'No whole job matches.' : 'No job matches.';
   const actions = offersActions && (
     <>
       {ids.length > 0 ? (
@@ -83,7 +86,7 @@ function Found({ filter, sort, pageToken }: { filter: JobFilter; sort: string; p
             <JobTable
               jobs={jobs}
               sort={sort}
-              empty={nextPageToken ? `None so far. ${sort ? 'Further' : 'Older'} jobs may match.` : 'No job matches.'}
+              empty={nextPageToken ? `None so far. ${sort ? 'Further' : 'Older'} jobs may match.` : noMatch}
               selection={verbs.length > 0 ? { ids, toggle } : undefined}
             />
             <NotKeptNote notKept={notKept} />

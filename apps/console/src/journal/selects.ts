@@ -9,14 +9,20 @@ export function isSelect({ kind }: JournalEntry): boolean {
 }
 
 /** Lists what can end a select, such as `the signal stop or the call pack`. */
-export function sourcesText({ signals = [], calls = [], topics = [], untilMs }: JournalEntry): string {
+export function sourcesText(entry: JournalEntry): string {
+  const { calls = [], topics = [], untilMs } = entry;
   const sources = [
-    named('the signal', 'one of the signals', signals),
+    signalsText(entry),
     named('the call', 'one of the calls', calls),
     named('a message with the topic', 'a message with one of the topics', topics),
     untilMs !== undefined && 'its timeout',
   ];
   return sources.filter(Boolean).join(' or ');
+}
+
+/** Names the signals that can end a select. Empty if there are none. */
+export function signalsText({ signals = [] }: JournalEntry): string {
+  return named('the signal', 'one of the signals', signals);
 }
 
 /** Says what has ended a `select`. Undefined if nothing has. */

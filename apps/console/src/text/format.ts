@@ -49,11 +49,3 @@ export function abridged(text: string, maxLength: number): string {
   const head = Math.floor(maxLength / 3);
   return [...characters.slice(0, head), '…', ...characters.slice(head + 1 - maxLength)].join('');
 }
-
-/** Returns the least length, from `minLength` on, at which `abridged` keeps different texts different. */
-export function lengthThatTellsApart(texts: readonly string[], minLength: number): number {
-  const count = new Set(texts).size;
-  let length = minLength;
-  while (new Set(texts.map((text) => abridged(text, length))).size < count) length += 1;
-  return length;
-}

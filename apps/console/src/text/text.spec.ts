@@ -3,7 +3,6 @@ import { filterBody, filterOf } from '../jobs/job-filter.js';
 import { readable, splitAt } from '../output/line-text.js';
 import { clockChanges } from '../schedules/clock-changes.js';
 import { exactly, parseDuration } from './durations.js';
-import { abridged, lengthThatTellsApart } from './format.js';
 import { containerFacts, filesOf, taskOf } from './jobs.js';
 
 describe('texts of the console', () => {
@@ -62,11 +61,4 @@ it("names each bundle of a workflow's steps once", () => {
   expect(filesOf({ workflow: { steps } } as unknown as JobSpec)).toBe(
     "extract.py 'my lib/' (bundle aaaaaaaaaaaa), bundle bbbbbbbbbbbb",
   );
-});
-
-it('items are abridged only as far as they stay apart', () => {
-  const items = ['acme', 'globex'].map((name) => `customerName=${name} tableName=order_lines`);
-  const length = lengthThatTellsApart(items, 26);
-  expect(new Set(items.map((item) => abridged(item, length))).size).toBe(2);
-  expect(lengthThatTellsApart(['a'.repeat(40), 'a'.repeat(40), 'b'], 26)).toBe(26);
 });

@@ -10,14 +10,12 @@ import { iconOf } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
 import { useLive } from '../live/use-live.js';
 import { here, navigate, parameter } from '../shell/router.js';
-import { abridged, lengthThatTellsApart, number } from '../text/format.js';
+import { number } from '../text/format.js';
 
 /** A cell takes the first of these states that any of its tasks has, so that one failure in 10,000 is visible. */
 const BY_URGENCY = ['failed', 'running', 'ready', 'waiting', 'cancelled', 'skipped', 'succeeded'] as const;
 /** An array with more tasks than this gets a field for a task's index. */
 const MAX_WITHOUT_FIELD = 250;
-/** Items are cut to this length, unless that would make some of them look alike. */
-const USUAL_ITEM_LENGTH = 26;
 
 /** Shows an array's tasks as cells. In a large array, a cell stands for a range of tasks, and a click zooms in. */
 export function TaskMap({ jobId, size }: { jobId: string; size: number }) {
@@ -55,10 +53,6 @@ function Cells({ jobId, ranges }: { jobId: string; ranges: readonly TaskRange[] 
   const [first] = ranges;
   const last = ranges.at(-1);
   if (first === undefined || last === undefined) return <p class="empty">There are no tasks.</p>;
-  const itemLength = lengthThatTellsApart(
-    ranges.flatMap(({ item }) => item ?? []),
-    USUAL_ITEM_LENGTH,
-  );
   return (
     <>
       <p class="muted">
@@ -69,7 +63,7 @@ function Cells({ jobId, ranges }: { jobId: string; ranges: readonly TaskRange[] 
       </p>
       <div
         class="task-cells"
-        style={{ '--characters': Math.max(...ranges.map((range) => nameOf(range, itemLength).length)) }}
+        style={{ '--characters': Math.max(...ranges.map((range) => nameOf(range).length)) }}
         onKeyDown={moveFocus}
       >
         {ranges.map((range, position) => {
@@ -87,7 +81,7 @@ function Cells({ jobId, ranges }: { jobId: string; ranges: readonly TaskRange[] 
               tabIndex={position === tabStop ? 0 : -1}
               onFocus={() => setTabStop(position)}
             >
-              <span>{nameOf(range, itemLength)}</span>
+              <span>{nameOf(range)}</span>
               <Icon name={iconOf(state)} />
               {size > 1 && <Shares range={range} />}
             </a>
@@ -107,8 +101,8 @@ function Shares({ range }: { range: TaskRange }) {
   );
 }
 
-function nameOf({ firstIndex, workerId, item }: TaskRange, itemLength: number): string {
-  if (item !== undefined) return `${number(firstIndex)} ${abridged(item, itemLength)}`;
+function nameOf({ firstIndex, workerId, item }: TaskRange): string {
+  if (item !== undefined) return `${number(firstIndex)} ${item}`;
   return workerId ?? number(firstIndex);
 }
 

@@ -27,6 +27,16 @@ describe('the label of an item', () => {
     expect([labels[301], new Set(labels).size]).toEqual(['shop=1 day=1', 3_000]);
   });
 
+  it('a long label loses the names of its fields before any of their values', () => {
+    const items = ['acme', 'umbrella-corporation-international'].flatMap((customerName) =>
+      ['orders', 'invoices'].map((tableName) => ({ customerName, tableName })),
+    );
+    expect(labelsOf(items).slice(1, 3)).toEqual([
+      'customerName=acme tableName=invoices',
+      'umbrella-corporation-international orders',
+    ]);
+  });
+
   it('a 64-bit id keeps its digits', () => {
     const items = ['{"id":9007199254740993,"note":"1 \\" 2"}', '{"id":9007199254740992,"note":"1 \\" 2"}'];
     expect(labelsOf(items)).toEqual(['id=9007199254740993', 'id=9007199254740992']);

@@ -35,28 +35,30 @@ function sampleOf(items: readonly string[]): string[] {
 }
 
 function labellerFor(sample: readonly string[]): Labeller {
-  const sampleFields = sample.map(fieldsOf);
-  const paths = distinguishingPaths(sampleFields.filter(({ size }) => size > 0));
-  const room = Math.floor((MAX_LABEL_CHARACTERS + 1) / paths.length) - 1;
-  const shorteners = paths.map((path) => {
-    const texts = sampleFields.flatMap((fields) => fieldText(path, fields.get(path)) ?? []);
-    return { path, shorten: shortenerFor(texts, room) };
-  });
   const shortenWhole = shortenerFor(sample, MAX_LABEL_CHARACTERS);
+  const sampleFields = sample.map(fieldsOf).filter(({ size }) => size > 0);
+  const paths = distinguishingPaths(sampleFields);
   if (paths.length === 0) return shortenWhole;
+  const roomOfValue = Math.floor((MAX_LABEL_CHARACTERS + 1) / paths.length) - 1;
+  const columns = paths.map((path) => {
+    const values = sampleFields.flatMap((fields) => fields.get(path) ?? []);
+    return { path, shorten: shortenerFor(values, roomOfValue) };
+  });
   return (item) => {
     const fields = fieldsOf(item);
-    const texts = shorteners.flatMap(({ path, shorten }) => {
-      const text = fieldText(path, fields.get(path));
-      return text === undefined ? [] : shorten(text);
+    const shown = columns.flatMap(({ path, shorten }) => {
+      const value = fields.get(path);
+      return value === undefined ? [] : { named: namedValue(path, value), value, short: shorten(value) };
     });
-    return texts.join(' ') || shortenWhole(item);
+    // A label that is too long loses the names of its fields first, and only then parts of their values.
+    const forms = (['named', 'value', 'short'] as const).map((form) => shown.map((field) => field[form]).join(' '));
+    return forms.find(({ length }) => length <= MAX_LABEL_CHARACTERS) || shortenWhole(item);
   };
 }
 
 /** A position in a list says nothing to a reader, so it is left out. */
-function fieldText(path: string, value: string | undefined): string | undefined {
-  return value === undefined || /^\d+$/.test(path) ? value : `${path}=${value}`;
+function namedValue(path: string, value: string): string {
+  return /^\d+$/.test(path) ? value : `${path}=${value}`;
 }
 
 /** Returns a function that cuts the middle of a long text, or its start if the texts begin to differ in that middle. */

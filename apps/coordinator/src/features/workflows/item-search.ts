@@ -2,8 +2,9 @@ import type { JobFilter, JobId, JobRecord, JobSpec } from '@synod/jobs';
 import { readableItems } from './display-names.js';
 import { itemLabel } from './item-labels.js';
 
-/** The most parents that one search remembers. Their lists of items may be large. */
-const MAX_REMEMBERED_PARENTS = 32;
+/** One search remembers at most this many parents, and this many characters of their items. */
+const MAX_REMEMBERED_PARENTS = 10_000;
+const MAX_REMEMBERED_CHARACTERS = 4_000_000;
 
 type Part = NonNullable<JobRecord['part']>;
 
@@ -26,6 +27,7 @@ export function matchingItems(
   if (text === undefined) return filter;
   const contains = (value: string): boolean => value.toLowerCase().includes(text);
   const parents = new Map<JobId, SearchedParent | undefined>();
+  let characters = 0;
 
   const matchesWithin = ({ items, isMatch }: SearchedParent, { index }: Part): boolean => {
     const item = items[index];
@@ -40,11 +42,15 @@ export function matchingItems(
     return outer && { items: readableItems(job), isMatch: matchesWithin(outer, job.part) };
   };
   const parentOf = ({ parent }: Part): SearchedParent | undefined => {
-    if (!parents.has(parent)) {
-      if (parents.size >= MAX_REMEMBERED_PARENTS) parents.clear();
-      parents.set(parent, readParent(parent));
+    if (parents.has(parent)) return parents.get(parent);
+    const read = readParent(parent);
+    if (parents.size >= MAX_REMEMBERED_PARENTS || characters >= MAX_REMEMBERED_CHARACTERS) {
+      parents.clear();
+      characters = 0;
     }
-    return parents.get(parent);
+    parents.set(parent, read);
+    for (const item of read?.items ?? []) characters += item.length;
+    return read;
   };
   const itemMatches = (part: Part): boolean => {
     const parent = parentOf(part);
