@@ -207,7 +207,7 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
       const outdatedId = await newestReport();
       await page.goto(`${base}/schedules/ingest?month=2025-02&day=2025-02-28`);
       await page.getByLabel('Select 2025-02-28 05:00:00').check();
-      await see(page, 'It is awaited by 1 other schedule');
+      await see(page, 'It is awaited by 2 other schedules');
       expect(await page.getByRole('button', { name: 'Delete' }).count()).toBe(0);
       await press(page, 'Backfill 1 time');
       await see(page.getByRole('dialog'), 'to repair that, tick “Downstream”');
