@@ -7,7 +7,8 @@ const findJob = (jobId: string) =>
 const time = (nominalMs: string, state: string, jobId = 'later') => ({ nominalMs, state, jobId, outdated: undefined });
 
 function dayOf(...times: ScheduleDay['times']): ScheduleDay {
-  return { date: '2025-03-03', states: times.map(({ state }) => state).join(''), counts: {}, times };
+  const states = times.map(({ state }) => state).join('');
+  return { date: '2025-03-03', states, counts: {}, times, otherValueCounts: {}, uncountedRuns: [] };
 }
 
 function busyDayOf(failures: number, ...times: ScheduleDay['times']): ScheduleDay {

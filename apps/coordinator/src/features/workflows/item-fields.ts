@@ -50,7 +50,9 @@ export function distinguishingPaths(items: readonly ItemFields[]): string[] {
     let best: string | undefined;
     for (const path of candidates) {
       const count = countApart([...chosen, path]);
-      if (count > apart) [best, apart] = [path, count];
+      if (count <= apart) continue;
+      best = path;
+      apart = count;
       if (apart === items.length) break;
     }
     if (best === undefined) break;
