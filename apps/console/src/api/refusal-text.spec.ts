@@ -45,6 +45,11 @@ it('a conflict says whether the thing was changed or removed, without its revisi
   expect(conflict('0')).toMatch(/^It was removed meanwhile/);
 });
 
+it('a retry of undone work names the buttons of the console, and no flags', () => {
+  const refusal = { code: 'JOB_STATE_UNFIT', detail: 'add --from', metadata: { cause: 'cleanedUp' } };
+  expect(refusalText(refusal)).toContain('Start the job over');
+});
+
 it('any other error keeps the text of the coordinator', () => {
   expect(refusalText({ code: 'NO_LEADER', detail: 'No coordinator leads.' })).toBe('No coordinator leads.');
 });

@@ -71,6 +71,9 @@ export function refusalText({ code, detail, violations = [], metadata = {} }: Re
   if (code === 'KEYS_HAVE_SETTINGS' && metadata['queue'] !== undefined) {
     return 'The queue needs “Jobs at once by key” while a key has a pause or its own limits. Remove those first.';
   }
+  if (code === 'JOB_STATE_UNFIT' && metadata['cause'] === 'cleanedUp') {
+    return 'This retry would continue work that a clean-up has undone. Start the job over, or retry it from its first undo.';
+  }
   if (code !== 'INVALID_REQUEST' || violations.length === 0) return detail;
   const shown = violations.slice(0, MAX_SHOWN_VIOLATIONS).map(violationText);
   const more = violations.length - shown.length;
@@ -85,7 +88,7 @@ function violationText({ field, description }: Violation): string {
   const label = `“${labelOf(field)}”`;
   // The parser of cron expressions and intervals answers in whole sentences, which can't continue the label.
   if (description.endsWith('.')) return `${label}: ${description.slice(0, -1)}`;
-  if (TIME_FIELD.test(field) && description.startsWith('must be'))
+  if (TIME_FIELD.test(field) && /^must be (an integer|>=)/.test(description))
     return `${label} must be a time after the start of 1970`;
   // Such a bound is that of the number's type, and the duration's own limit is lower.
   if (field.endsWith('Ms') && description.startsWith('must be <=')) return `${label} is too long`;

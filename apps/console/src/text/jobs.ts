@@ -109,7 +109,9 @@ export function endOf({ state, exitCode, signal, errorType, message, finishedAtM
 export function outcomeOf({ state, cancelReason, attempts, parts }: Job): string {
   if (state === 'expired') return 'no worker started it in time';
   const last = attempts.at(-1);
-  return cancelReason || parts?.failure || (last === undefined ? '' : endOf(last));
+  // A cancelled job's last attempt succeeds if its handler cleans up, which is no reason for the cancellation.
+  const isCleanUp = state === 'cancelled' && last?.state === 'succeeded';
+  return cancelReason || parts?.failure || (last === undefined || isCleanUp ? '' : endOf(last));
 }
 
 /** Says what a signal decided and who gave it, such as `approved by anna: looks good`. */

@@ -1,11 +1,16 @@
-import type { JobSpec } from '../api/types.js';
+import type { Job, JobSpec } from '../api/types.js';
 import { filterBody, filterOf } from '../jobs/job-filter.js';
 import { readable, splitAt } from '../output/line-text.js';
 import { clockChanges } from '../schedules/clock-changes.js';
 import { exactly, parseDuration } from './durations.js';
-import { containerFacts, filesOf, taskOf } from './jobs.js';
+import { containerFacts, filesOf, outcomeOf, taskOf } from './jobs.js';
 
 describe('texts of the console', () => {
+  it('a job that was cancelled and has cleaned up is not said to have succeeded', () => {
+    const job = { state: 'cancelled', cancelReason: '', attempts: [{ state: 'succeeded' }] };
+    expect(outcomeOf(job as unknown as Job)).toBe('');
+  });
+
   it.each([0, 1, 1_500, 90_000, 86_400_000])('a duration of %d ms reads back as it was written', (ms) => {
     expect(parseDuration(exactly(ms), 'Timeout')).toBe(ms);
   });
