@@ -196,6 +196,7 @@ const RESULTS = {
       'awaitedRun',
       'signal',
       'markedSucceeded',
+      'description',
     ],
   },
   NewSession: {},

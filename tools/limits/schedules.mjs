@@ -23,6 +23,7 @@ export const SCHEDULES = [
         ' to ',
         duration('libs/cron/src/nominal-times.ts', 'MAX_INTERVAL_MS'),
       ],
+      ['Description of a schedule, a job or a step', count(WIRE, 'DESCRIPTION_MAX_CHARACTERS'), ' characters'],
       ['`--jitter`', duration(WIRE, 'JITTER_MAX_MS')],
       ['`--keep-runs`', count(WIRE, 'KEEP_RUNS_MAX')],
       ["Lines in a schedule's ledger. The oldest are dropped.", count(SCHEDULE, 'MAX_KEPT_DECISIONS')],

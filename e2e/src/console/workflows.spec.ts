@@ -83,6 +83,29 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
   const card = (name: string, tab = page) => tab.getByRole('region', { name, exact: true });
   const graph = () => page.getByRole('group', { name: 'Steps' });
 
+  it('descriptions are shown as text, on the pages of a schedule, its run and a step', async () => {
+    const { client } = cluster;
+    const steps = [{ name: 'load', job: { ...sh('true'), description: `加载 ${MARKUP}` } }];
+    await client.schedules.set('described', { job: { workflow: { steps } } });
+    await page.goto(`${base}/schedules/described`);
+    await see(card('Steps'), `加载 ${MARKUP}`);
+    await press(page, 'Edit');
+    await fill(page, { Description: `每晚汇总 ${MARKUP}` });
+    await confirm(page, 'Save');
+    await see(page, `每晚汇总 ${MARKUP}`);
+    await page.goto(`${base}/schedules`);
+    await see(page.getByRole('table', { name: 'Schedules' }), `每晚汇总 ${MARKUP}`);
+
+    const { jobId = '' } = await client.schedules.trigger('described');
+    await client.wait(jobId);
+    await page.goto(`${base}/jobs/${jobId}`);
+    await see(card('Progress'), `加载 ${MARKUP}`);
+    expect(await pageFlaws(page)).toEqual([]);
+    await page.goto(`${base}/jobs/${jobId}.load`);
+    await see(page, `加载 ${MARKUP}`);
+    await client.schedules.delete('described');
+  });
+
   it('a phone opens the graph on the failed step, and retries from the step before it', async () => {
     const { client } = cluster;
     const { jobId } = await client.submit(chain(['true', 'true', 'true', '[ $SYNOD_ATTEMPT = 2 ]', 'true']));

@@ -7,6 +7,8 @@
       }
     - { setSchedule: $own, with: *rare, expect: { change: unchanged } }
     - { setSchedule: $own, with: { <<: *rare, timeZone: Asia/Tokyo }, expect: { change: updated } }
+    - { setSchedule: $own, with: { <<: *rare, description: 每晚汇总 }, expect: { change: updated } }
+    - { getSchedule: $own, expect: { spec: { description: 每晚汇总 } } }
     - { pauseSchedule: $own, with: { ifRevision: 999999 }, refused: { reason: REVISION_MISMATCH } }
     - { pauseSchedule: $own, with: { reason: audit } }
     - { getSchedule: $own, expect: { paused: true, pauseReason: audit } }

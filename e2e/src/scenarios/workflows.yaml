@@ -84,3 +84,13 @@
     - retry: $flow
     - { wait: $flow, expect: { state: succeeded } }
     - ran: [reserve, charge, pack, ship, ship]
+
+- name: a workflow and its steps each have their own description
+  actions:
+    - submit:
+        description: 每晚汇总
+        workflow: { steps: [{ name: load, job: { script: [], description: 加载 } }] }
+      as: flow
+    - { wait: $flow, expect: { spec: { description: 每晚汇总 }, parts: { steps: [{ description: 加载 }] } } }
+    - { get: $flow.load, expect: { spec: { description: 加载 } } }
+    - { submit: { script: [], description: "\e[2J" }, refused: { code: invalidArgument } }

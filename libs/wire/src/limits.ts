@@ -83,6 +83,8 @@ export const NEEDS_PARTS_LABEL = '!parts';
 export const LABELS_MAX = 64;
 export const LABEL_NAME_MAX_CHARACTERS = 128;
 export const LABEL_VALUE_MAX_CHARACTERS = 256;
+/** The longest description of a schedule, a job or a step. */
+export const DESCRIPTION_MAX_CHARACTERS = 1_024;
 
 export const QUEUE_NAME_MAX_CHARACTERS = 64;
 export const DEFAULT_QUEUE = 'default';

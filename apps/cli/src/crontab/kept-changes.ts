@@ -5,7 +5,7 @@ import type { ImportOptions } from './import-options.js';
 import { MAIL_LABEL } from './mail-to.js';
 
 /** Schedule settings that a crontab can't express. A re-import preserves them. */
-const RULES: readonly string[] = ['overlap', 'params', 'webhook', 'keepRuns'];
+const RULES: readonly string[] = ['overlap', 'params', 'webhook', 'keepRuns', 'description'];
 /** More such settings, which a schedule that runs only on request can't have. */
 const TIMED_RULES: readonly string[] = [
   'catchUp',

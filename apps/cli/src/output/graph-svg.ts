@@ -114,12 +114,13 @@ function edge(from: Box, to: Box, boxWidth: number, end: string): string {
 }
 
 function node({ step, x, y }: Box, width: number): string {
-  const { name, state, reason, awaitedSignal, awaitedRun } = step;
+  const { name, description, state, reason, awaitedSignal, awaitedRun } = step;
   const wait = awaitedRun === undefined ? stepSignalText(step) : awaitedRunText(awaitedRun);
   const word = isAwaitingRun(step) ? 'waiting' : step.markedSucceeded ? 'marked' : state;
   const fill = step.allowedFailures === undefined ? (FILLS[state] ?? '#fff') : ALLOWED_FAILURE_FILL;
+  const tooltip = [description, reason || wait || state].filter(Boolean).join(' · ');
   return [
-    `<g transform="translate(${x} ${y})"><title>${escaped(reason || wait || state)}</title>`,
+    `<g transform="translate(${x} ${y})"><title>${escaped(tooltip)}</title>`,
     `<rect width="${width}" height="${BOX_HEIGHT}" rx="6" fill="${fill}" stroke="#555"/>`,
     `<text x="12" y="19" font-weight="bold">${escaped(name)}</text><text x="12" y="35">${awaitedSignal === undefined ? word : 'signal?'}</text></g>`,
   ].join('');

@@ -2,6 +2,7 @@ import type { StepStatus } from '@synod/client';
 import { awaitedRunText, isAwaitingRun } from './awaited-run-text.js';
 import { paintState } from './colours.js';
 import type { Paint } from './colours.js';
+import { listedDescription } from './description-text.js';
 import { innerTitle, omittedText } from './graph-step.js';
 import type { GraphStep, InnerWorkflows } from './graph-step.js';
 import { stepSignalText } from './signal-text.js';
@@ -45,8 +46,9 @@ function stepLines(given: readonly GraphStep[], paint: Paint): string[] {
     const { own, below } = drawn[row] as Lanes;
     const word = step.awaitedSignal === undefined && !isAwaitingRun(step) ? step.state : 'waiting';
     const state = paintState(paint, word) + ' '.repeat('succeeded'.length - word.length);
+    const notes = [listedDescription(step.description), step.reason || rulesText(step)].filter(Boolean).join(' · ');
     return [
-      `${own.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${step.reason || rulesText(step)}`,
+      `${own.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${notes}`,
       ...innerLines(step, paint).map((line) => `${below.padEnd(drawnWidth)}    ${line}`),
     ];
   });

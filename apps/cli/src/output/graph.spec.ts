@@ -30,6 +30,12 @@ it('SVG has a box for each step and an arrow for each need, and no markup of a j
   ]);
 });
 
+it("a step's description is shown as text, in a terminal and in SVG", () => {
+  const steps = DIAMOND.map((step) => ({ ...step, description: '<b>加载\n' }));
+  expect(graphText(steps, (_, text) => text)).toContain('c  running    <b>加载 · needs a\n');
+  expect(graphSvg(steps)).toContain('<title>&#60;b&#62;加载');
+});
+
 it('a clean-up step is marked in a terminal', () => {
   const tidy: StepStatus = { ...plain, name: 'e', stage: 3, state: 'waiting', needs: { d: 'ran' }, always: true };
   expect(graphText([...DIAMOND, tidy], (_, text) => text)).toContain('e  waiting    always; needs d (ran)\n');

@@ -8,6 +8,7 @@ import { childJobLines, stateOf } from './child-jobs-text.js';
 import { cleanUpLines, overtakenLines, stoppingText } from './clean-up-text.js';
 import { paintState, type Paint } from './colours.js';
 import { containerLines } from './container-text.js';
+import { descriptionLines } from './description-text.js';
 import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
 import { fetchLines } from './fetch-text.js';
 import { filesLines } from './files-text.js';
@@ -80,6 +81,7 @@ export function jobText(
   const labels = Object.entries(spec.labels ?? {}).map(([key, value]) => `${key}=${value}`);
   const lines: [string, string][] = [
     ['job', job.jobId],
+    ...descriptionLines(spec.description),
     ['state', paintState(paint, stateOf(job)) + stoppingText(job) + stalledText(job) + outdatedMark(job, paint)],
     ...outdatedLines(job),
     ...repairs.map((advice): [string, string] => ['repair', advice]),

@@ -8,6 +8,7 @@ import { containerLines } from './container-text.js';
 import { filesLines } from './files-text.js';
 import { sourceLines, taskText } from './job-text.js';
 import { allStepsOf } from './definition-steps.js';
+import { descriptionLines } from './description-text.js';
 import { fetchLines } from './fetch-text.js';
 import { declarationLines } from './parameter-text.js';
 import { secretLines } from './secret-text.js';
@@ -37,6 +38,8 @@ export function scheduleText(schedule: Schedule, outdatedLines: readonly [string
   const { spec, counts, lastResult } = schedule;
   const lines: [string, string][] = [
     ['schedule', schedule.scheduleId],
+    ...descriptionLines(spec.description),
+    ...descriptionLines(spec.job.description, 'about job'),
     ['when', timingText(spec.timing, spec.timeZone)],
     ...workdaysLines(schedule),
     ...webhookLines(schedule),

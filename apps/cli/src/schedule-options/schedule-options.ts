@@ -28,6 +28,7 @@ interface GivenTime {
 }
 
 export interface RulesFlags {
+  readonly description?: string;
   readonly overlap?: OverlapPolicy;
   readonly catchUp?: CatchUpPolicy;
   readonly window?: number;
@@ -77,6 +78,7 @@ export function addTimingFlags(command: Command): void {
 }
 
 export function addRulesFlags(command: Command): void {
+  add(command, '--description <text>', 'what the schedule is for, in any language; lists and alerts show it');
   command.addOption(
     new Option(
       '--overlap <policy>',
@@ -179,6 +181,7 @@ export function timingFieldsOf(flags: TimingFlags): Pick<ScheduleSpec, 'timing' 
 export function rulesOf(flags: RulesFlags) {
   const { overlap, catchUp, window, jitter: jitterMs, late: lateMs, from, until, workdays, onDayOff } = flags;
   return {
+    ...(flags.description === undefined ? {} : { description: flags.description }),
     ...(overlap === undefined ? {} : { overlap }),
     ...(catchUp === undefined && window === undefined ? {} : { catchUp: catchUp ?? ('window' as const) }),
     ...(window === undefined ? {} : { catchUpWindowMs: window }),

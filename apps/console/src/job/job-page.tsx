@@ -11,6 +11,7 @@ import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
 import { Ago, JobBadges, LinkTo } from '../components/marks.js';
+import { Description } from '../components/description.js';
 import { TaskLine } from '../components/task-line.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
@@ -79,6 +80,7 @@ function Details({ job }: { job: Job }) {
           A retry has replaced this job. <a href={withBase(path`/jobs/${job.replacedBy}`)}>Open the new one</a>
         </p>
       )}
+      <Description text={job.spec?.description} />
       {needsTaskLine(job) && <TaskLine spec={job.spec} />}
       {job.waitReason === 'signal' ? <WaitingJob job={job} /> : <WaitingSteps workflow={job} />}
       {shown && <AttemptProgress key={`${jobId} ${shown.attempt}`} job={job} attempt={shown} />}

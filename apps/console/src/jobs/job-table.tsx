@@ -7,6 +7,7 @@ import { Copyable } from '../components/copyable.js';
 import { Card, Loaded } from '../components/layout.js';
 import { Ago, JobBadges, LinkTo } from '../components/marks.js';
 import { RanFor } from '../components/ran-for.js';
+import { ShortDescription } from '../components/description.js';
 import { NotKeptNote } from '../components/not-kept.js';
 import { Table, type Column } from '../components/table.js';
 import { suspensionOf } from '../journal/entries.js';
@@ -89,6 +90,7 @@ export function JobTable({ jobs, empty, sort = '', selection }: Props) {
           <strong>{jobName(job)}</strong>
           {jobDetails(job) && ` · ${jobDetails(job)}`}
         </a>
+        <ShortDescription text={job.spec?.description} />
         <small title={subtitleOf(job)}>{subtitleOf(job)}</small>
       </div>
     </div>

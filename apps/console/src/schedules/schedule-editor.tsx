@@ -47,6 +47,7 @@ export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
       {taskLabel && (
         <Field label={taskLabel} type={form.kind === 'exec' ? 'lines' : 'text'} required {...bind('task')} />
       )}
+      <Field label="Description" type="lines" placeholder="What it is for, in any language" {...bind('description')} />
       <Choice label="When" options={TIMINGS} {...bind('by')} />
       {isTimed && <When form={form} bind={bind} workdays={schedule?.spec?.workdays} />}
       <div class="fields">

@@ -48,3 +48,10 @@ it.each([{ onRequest: true }, { interval: { everyMs: '60000', offsetMs: '0' } }]
     expect(specOf(formOf(before), before)).toMatchObject({ params, keepRuns: 0 });
   },
 );
+
+it.each(['cron', 'request'])('the editor keeps and removes the description of a schedule (%s)', (by) => {
+  const before = { ...scheduleOf({ command: 'a', args: [] }), description: '每晚\n汇总\n' };
+  const form = { ...formOf(before), by };
+  expect(specOf(form, before)).toMatchObject({ description: before.description });
+  expect(specOf({ ...form, description: ' ' }, before)).toHaveProperty('description', undefined);
+});

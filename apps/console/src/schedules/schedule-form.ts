@@ -18,6 +18,7 @@ export function formOf(spec: ScheduleSpec | undefined) {
     offset: durationField(interval?.offsetMs),
     kind: job === undefined ? 'exec' : editableKind(job),
     task: job?.http?.url ?? taskOf(job),
+    description: spec?.description ?? '',
     queue: job?.queue ?? '',
     timeout: durationField(job?.startToCloseTimeoutMs),
     late: durationField(spec?.lateMs),
@@ -61,10 +62,11 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
   const task = form.task === formOf(before).task ? {} : taskOfForm(form, before?.job);
   const job = { ...before?.job, ...task, queue, startToCloseTimeoutMs: parseDuration(form.timeout, 'Timeout') };
   const keepRuns = keepRunsOf(form.keepRuns.trim());
+  const description = form.description.trim() === '' ? undefined : form.description;
   // All other settings of a schedule need a timing.
   if (form.by === 'request') {
     const kept = { timeZone: before?.timeZone, params: before?.params, webhook: before?.webhook };
-    return { timing: { onRequest: true }, overlap, job, keepRuns, ...kept };
+    return { timing: { onRequest: true }, overlap, job, keepRuns, description, ...kept };
   }
   return {
     ...before,
@@ -76,6 +78,7 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
     lateMs: parseDuration(form.late, 'Late after'),
     onDayOff: onDayOffOfForm(form),
     keepRuns,
+    description,
     job,
   };
 }

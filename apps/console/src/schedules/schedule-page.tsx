@@ -3,6 +3,7 @@ import { may } from '../api/session.js';
 import type { Dependents, Schedule } from '../api/types.js';
 import { Calendar } from '../calendar/calendar.js';
 import { useLive } from '../live/use-live.js';
+import { Description } from '../components/description.js';
 import { Loaded, Page } from '../components/layout.js';
 import { Badge } from '../components/marks.js';
 import { TaskLine } from '../components/task-line.js';
@@ -56,6 +57,8 @@ function Details({ schedule, isInGraph }: { schedule: Schedule; isInGraph: boole
   const hasCalendar = timing !== undefined || isInGraph;
   return (
     <>
+      <Description text={spec?.description} />
+      <Description text={spec?.job?.description} />
       {!spec?.job?.workflow?.steps.length && <TaskLine spec={spec?.job} />}
       {lateSinceMs && <p class="note bad">Late since {timeOf(lateSinceMs)}: no job has succeeded in time.</p>}
       {paused && pauseReason && <p class="note warn">Paused: {pauseReason}</p>}

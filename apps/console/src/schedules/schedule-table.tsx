@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Schedule } from '../api/types.js';
+import { ShortDescription } from '../components/description.js';
 import { Field } from '../components/fields.js';
 import { Card } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
@@ -17,7 +18,7 @@ const PAGE_SIZE = 100;
 export function ScheduleTable({ schedules }: { schedules: readonly Schedule[] }) {
   const [{ text, offset }, setView] = useState({ text: '', offset: 0 });
   const found = schedules.filter((it) =>
-    `${it.scheduleId} ${taskOf(it.spec?.job)}`.toLowerCase().includes(text.toLowerCase()),
+    `${it.scheduleId} ${descriptionOf(it)} ${taskOf(it.spec?.job)}`.toLowerCase().includes(text.toLowerCase()),
   );
   const first = offset < found.length ? offset : 0;
   const rows = found.slice(first, first + PAGE_SIZE);
@@ -31,7 +32,7 @@ export function ScheduleTable({ schedules }: { schedules: readonly Schedule[] })
     return recent.error && lastResult && <Badge word={detailedState(lastResult)} />;
   };
   const columns: readonly Column<Schedule>[] = [
-    { title: 'Schedule', variant: 'lead', cell: ({ scheduleId }) => <LinkTo section="schedules" id={scheduleId} /> },
+    { title: 'Schedule', variant: 'lead', cell: (it) => <Name schedule={it} /> },
     { title: 'State', variant: 'bare', cell: (it) => <Badge word={statusOf(it)} /> },
     { title: 'When', variant: 'bare', cell: ({ spec }) => <code>{timingOf(spec)}</code> },
     { title: 'Last runs, oldest first', variant: 'lead', cell: lastRuns },
@@ -42,7 +43,7 @@ export function ScheduleTable({ schedules }: { schedules: readonly Schedule[] })
     <Field
       label="Find a schedule"
       type="search"
-      placeholder="Name or command"
+      placeholder="Name, description or command"
       value={text}
       set={(typed) => setView({ text: typed, offset: 0 })}
     />
@@ -76,4 +77,17 @@ export function ScheduleTable({ schedules }: { schedules: readonly Schedule[] })
       )}
     </Card>
   );
+}
+
+function Name({ schedule }: { schedule: Schedule }) {
+  return (
+    <>
+      <LinkTo section="schedules" id={schedule.scheduleId} />
+      <ShortDescription text={descriptionOf(schedule)} />
+    </>
+  );
+}
+
+function descriptionOf({ spec }: Schedule): string {
+  return spec?.description || spec?.job?.description || '';
 }

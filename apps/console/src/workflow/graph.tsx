@@ -9,6 +9,7 @@ import { toneOf } from '../components/tones.js';
 import { abridged, counted, number, spaced } from '../text/format.js';
 import { awaitedDaysOf, signalOf } from '../text/jobs.js';
 import { fitGraph, MAX_FITTED } from './graph-fit.js';
+import { StepDescriptions } from './step-descriptions.js';
 import { focusOf, neighbourhoodOf, shownStateOf, type GraphStep } from './step-graph.js';
 
 /** The graph of a workflow with more steps than this shows only the surroundings of one step. */
@@ -30,7 +31,12 @@ interface Props {
 /** Draws a workflow's steps and dependencies. It opens on the step that failed, or else on the step in progress. */
 export function Graph(props: Props) {
   if (props.steps.length > MAX_DRAWN) return <PartialGraph {...props} />;
-  return <Drawing {...props} focus={focusOf(props.steps)} />;
+  return (
+    <>
+      <Drawing {...props} focus={focusOf(props.steps)} />
+      <StepDescriptions steps={props.steps} />
+    </>
+  );
 }
 
 function PartialGraph({ steps, ...others }: Props) {
@@ -48,6 +54,7 @@ function PartialGraph({ steps, ...others }: Props) {
         </p>
       </div>
       {focus && <Drawing key={focus.name} {...others} steps={near} focus={focus} />}
+      <StepDescriptions steps={near} />
     </>
   );
 }
@@ -167,9 +174,11 @@ function stateText(step: GraphStep): string {
   return state === 'succeededWithFailures' ? `${number(step.allowedFailures ?? 0)} failed` : spaced(state);
 }
 
-function labelOf({ name, innerSteps, needs, reason, always, awaitedSignal, awaitedRun, signal }: GraphStep): string {
+function labelOf(step: GraphStep): string {
+  const { name, description, innerSteps, needs, reason, always, awaitedSignal, awaitedRun, signal } = step;
   return [
     name,
+    description?.trim(),
     innerSteps && `a workflow of ${counted(innerSteps, 'step')}`,
     reason,
     awaitedSignal?.prompt,

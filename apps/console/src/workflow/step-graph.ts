@@ -64,6 +64,7 @@ export function stepsOfDefinition(spec: JobSpec | undefined): GraphStep[] {
     (spec?.workflow?.steps ?? []).map(({ name, needs, job }) => ({
       name,
       needs,
+      description: job?.description ?? '',
       innerSteps: job?.workflow?.steps.length,
     })),
   );

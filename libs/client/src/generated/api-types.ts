@@ -2107,6 +2107,8 @@ export interface StepStatus {
   readonly awaitedRun?: AwaitedRun | undefined;
   /** True if a retry has marked the step as succeeded without running it. */
   readonly markedSucceeded?: boolean | undefined;
+  /** The description of the step's job. Unset if it has none, or if the workflow is too large for a response. */
+  readonly description?: string | undefined;
 }
 
 /** A session that has just started or been renewed. */

@@ -780,6 +780,11 @@ export interface JobOptions {
   readonly cleanUpTimeoutMs?: number;
   /** How long the job is kept after its end, and how many finished jobs its queue then keeps. */
   readonly keep?: KeepPolicy;
+  /**
+   * What the job, step or workflow is for, as plain text in any language. Lists, the console and alerts show it.
+   * At most 1,024 characters. Steps don't inherit it, and workers don't get it.
+   */
+  readonly description?: string;
 }
 
 /** Says when a finished job is removed. Its queue counts it until then, even if the policy is empty. */
@@ -1193,7 +1198,7 @@ export interface StatusRange {
 
 /** One step of a workflow. */
 export interface StepSpec {
-  /** The step's name: up to 64 letters, digits, "_" and "-". */
+  /** The step's name: up to 64 ASCII letters, digits, "_" and "-". Its job can have a description in any language. */
   readonly name: string;
   /**
    * The job that the step runs. It must not have `onFailure`. It may be a workflow, which may contain one more

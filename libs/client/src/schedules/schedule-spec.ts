@@ -87,4 +87,6 @@ export interface ScheduleSpec {
    * cluster leaves out when it returns a schedule.
    */
   readonly keepRuns?: number;
+  /** What the schedule is for, as plain text in any language, of at most 1,024 characters. Lists and alerts show it. */
+  readonly description?: string;
 }

@@ -23,6 +23,12 @@ it("the builder sends a step's limitKeyFrom", () => {
   expect(specToWire(flow.job()).workflow?.steps?.[0]?.job?.limitKeyFrom).toBe('item.id');
 });
 
+it("a step's description becomes that of its job", () => {
+  const inner = workflow({ description: 'One region' }).step('a', job);
+  const flow = workflow().step('a', job, { description: '加载' }).step('b', inner);
+  expect(specToWire(flow.job()).workflow?.steps?.map((step) => step.job?.description)).toEqual(['加载', 'One region']);
+});
+
 it('items keep their digits', () => {
   const flow = workflow().step('a', job, { forEach: [1234567890123456789n, '007', { id: 1 }] });
   expect(flow.job().workflow?.steps[0]?.items).toEqual(['1234567890123456789', '007', '{"id":1}']);

@@ -43,6 +43,8 @@ type Comparison<Results> =
 
 /** A step's dependencies and conditions. Step names and result paths are type-checked against the earlier steps. */
 export interface StepOptions<Results> {
+  /** What the step is for, in any language. It becomes the description of the step's job. */
+  readonly description?: string;
   readonly needs?: readonly Names<Results>[] | { readonly [Name in Names<Results>]?: NeededEnd };
   /**
    * Comparisons, combined with `and`, `or`, `not` and parentheses. Only a leading comparison is type-checked. The right
@@ -125,7 +127,7 @@ type NestedJob<Inner, Options> = {
 /** The options of a workflow as a whole, and the environment that the commands of its steps inherit. */
 export interface WorkflowOptions extends JobOptions, Omit<WorkflowTaskSpec, 'steps' | 'paramPaths' | 'result'> {}
 
-const STEP_OPTION_NAMES = [...fieldNamesOf('Step'), 'ignore', 'with', 'result', 'maxRunning'];
+const STEP_OPTION_NAMES = [...fieldNamesOf('Step'), 'description', 'ignore', 'with', 'result', 'maxRunning'];
 
 /** An immutable workflow builder. Each call to `step` returns a new builder. */
 export class Workflow<Results = object> {
@@ -264,6 +266,7 @@ export function waitForRun(schedule: string, options: WaitTaskSpec = {}): JobSpe
 }
 
 interface PlainOptions {
+  readonly description?: string;
   readonly needs?: object;
   readonly when?: string;
   readonly forEach?: string | readonly unknown[];
@@ -272,7 +275,8 @@ interface PlainOptions {
   readonly ignore?: readonly IgnoredKey[];
 }
 
-function stepOf(name: string, job: JobSpec, { needs, forEach, ...rest }: PlainOptions): BuiltStep {
+function stepOf(name: string, spec: JobSpec, { description, needs, forEach, ...rest }: PlainOptions): BuiltStep {
+  const job = description === undefined ? spec : { ...spec, description };
   const listedEnd: NeededEnd = rest.always ? 'finished' : 'succeeded';
   const ends = Array.isArray(needs)
     ? Object.fromEntries(needs.map((step: string) => [step, listedEnd]))

@@ -122,6 +122,7 @@ export function partsOf(parent: TestJob): WirePartsInput {
     needs: Object.fromEntries(neededSteps(step).map(([needed, end]) => [nameOf(needed), end])),
     jobId: step.job.jobId,
     reason: reasonOf(step),
+    description: step.spec.description || undefined,
     allowedFailures: allowedFailuresOf(step) || undefined,
   }));
   const ofSteps = steps.reduce((sum, { allowedFailures = 0 }) => sum + allowedFailures, 0);

@@ -22,7 +22,7 @@ export const accessModes = enumCodec(ENUM_NAMES.AccessMode);
 export const tokenRoles = enumCodec(ENUM_NAMES.TokenRole);
 const auditSubjects = enumCodec(ENUM_NAMES.AuditSubject);
 
-const NAME_RULE = { maxCharacters: 64, pattern: /^[\w.@-]+$/, form: 'letters, digits and . _ @ -' };
+const NAME_RULE = { maxCharacters: 64, pattern: /^[\w.@-]+$/, form: 'ASCII letters, digits and . _ @ -' };
 const ID_RULE = {
   maxCharacters: 256,
   required: true,

@@ -25,7 +25,7 @@ import { readGrant, tokenRoles } from './access.js';
 
 const ssoUsers = enumCodec(ENUM_NAMES.SsoUsers);
 
-const NAME_RULE = { maxCharacters: 64, pattern: /^[\w.-]+$/, form: 'letters, digits and . _ -' };
+const NAME_RULE = { maxCharacters: 64, pattern: /^[\w.-]+$/, form: 'ASCII letters, digits and . _ -' };
 const WORD_RULE = { maxCharacters: 256, pattern: /^[!-~]+$/, form: 'ASCII without spaces' };
 const DOCUMENT_RULE = { maxCharacters: 64 * 1024 };
 const MAX_SCOPES = 20;

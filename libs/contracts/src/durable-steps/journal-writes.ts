@@ -139,7 +139,7 @@ function readName(field: string, name: string, violations: Violations): string {
 
 function readSignalName(field: string, name: string, violations: Violations): string {
   if (!SIGNAL_NAME_PATTERN.test(name)) {
-    violations.add('', field, 'must have 1 to 64 letters, digits, "_" and "-" for a signal');
+    violations.add('', field, 'must have 1 to 64 ASCII letters, digits, "_" and "-" for a signal');
   }
   return name;
 }

@@ -63,6 +63,7 @@ function withShortTexts(step: WireStepStatusInput): WireStepStatusInput {
   return {
     ...step,
     reason: short(reason),
+    description: undefined,
     awaitedRun: step.awaitedRun && { ...step.awaitedRun, result: undefined },
     // The warning about an allowed failure repeats the reason.
     warning: step.allowedFailures === undefined ? step.warning : short(step.warning),

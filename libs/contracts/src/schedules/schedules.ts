@@ -54,7 +54,13 @@ import { readWhen, hasTiming, isOnRequest, readOnRequestZone, refuseTimedSetting
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
 import { FILTER_VALUE_RULE } from '../jobs/job-filter.js';
 import { fitsReply, withoutSteps } from '../jobs/reply-sizes.js';
-import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from '../validation/rules.js';
+import {
+  DESCRIPTION_RULE,
+  IDEMPOTENCY_KEY_RULE,
+  NEW_SCHEDULE_ID_RULE,
+  REASON_RULE,
+  SCHEDULE_ID_RULE,
+} from '../validation/rules.js';
 import { shown, Violations } from '../validation/violations.js';
 import { readWebhook } from './webhook.js';
 import { readWorkdays, requireMovableTimes } from './workdays.js';
@@ -85,7 +91,7 @@ export interface SetScheduleQuery {
 
 export function setScheduleFromWire(request: WireSetScheduleRequest): SetScheduleQuery {
   const violations = new Violations();
-  const scheduleId = readId(violations, request.scheduleId);
+  const scheduleId = violations.text('', 'schedule_id', request.scheduleId, NEW_SCHEDULE_ID_RULE);
   const wire = request.spec;
   if (wire === null) violations.add('', 'spec', 'is missing: say when to run what');
   const spec = wire === null ? undefined : readSpec(wire, violations);
@@ -140,6 +146,7 @@ function readSpec(
   const catchUp = readCatchUp(wire.catchUp, violations, 'spec', 'catch_up');
   const days = readWorkdays(wire, 'spec', violations);
   requireMovableTimes(when, days, 'spec', violations);
+  const description = violations.text('spec', 'description', wire.description, DESCRIPTION_RULE);
   const rest = {
     job,
     overlap: readOverlap(wire.overlap, violations, 'spec', 'overlap') ?? (when === undefined ? 'allowAll' : 'skip'),
@@ -153,6 +160,7 @@ function readSpec(
     ...readWebhook(wire.webhook, violations),
     ...readKeepRuns(wire, violations),
     ...readMaxRuns(wire, violations),
+    ...(description === '' ? {} : { description }),
     ...(when === undefined ? readOnRequestZone(wire, violations) : {}),
   };
   return { when, rest };

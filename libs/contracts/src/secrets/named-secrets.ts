@@ -11,7 +11,7 @@ import type { TextRule } from '../validation/violations.js';
 const NAME_RULE: TextRule = {
   maxCharacters: SECRET_NAME_MAX_CHARACTERS,
   pattern: SECRET_NAME,
-  form: 'a letter, digit or "_", then letters, digits, "_", "." or "-"',
+  form: 'ASCII: a letter, digit or "_", then letters, digits, "_", "." or "-"',
   required: true,
 };
 

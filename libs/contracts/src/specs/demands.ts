@@ -12,7 +12,7 @@ export const AMOUNT_MAX = 2 ** 50;
 export const CPUS_MAX = 100_000;
 export const RESOURCE_NAME_RULE = {
   pattern: /^[A-Za-z][\w./-]{0,63}$/,
-  form: 'up to 64 letters, digits, ".", "_", "-" or "/"',
+  form: 'up to 64 ASCII letters, digits, ".", "_", "-" or "/"',
 };
 export const CORRECT_NAMES: Readonly<Record<string, string>> = {
   cpus: 'cpu',

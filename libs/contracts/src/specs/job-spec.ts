@@ -58,6 +58,7 @@ import { checkPoll, readPollPolicy } from './poll-policy.js';
 import { inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from '../validation/reader.js';
 import { readRetryPolicy } from './retry-policy.js';
 import {
+  DESCRIPTION_RULE,
   labels,
   LIMIT_KEY_RULE,
   PATH_RULE,
@@ -137,6 +138,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     limitKeyFrom: orNone(text(PATH_RULE)),
     uniqueKey: orNone(text(UNIQUE_KEY_RULE)),
     alias: orNone(text(UNIQUE_KEY_RULE)),
+    description: orNone(text(DESCRIPTION_RULE)),
     maxDelayMs: orNone(span(DELAY_MAX_MS)),
     uniqueForMs: orNone(span(DELAY_MAX_MS)),
     cleanUpTimeoutMs: orNone(span(DELAY_MAX_MS)),

@@ -1,5 +1,6 @@
 import {
   ADDRESS_MAX_CHARACTERS,
+  DESCRIPTION_MAX_CHARACTERS,
   ERROR_TYPE_MAX_CHARACTERS,
   HANDLER_NAME_MAX_CHARACTERS,
   IDEMPOTENCY_KEY_MAX_CHARACTERS,
@@ -22,9 +23,11 @@ import type { Rule } from './reader.js';
 import type { TextRule, Violations } from './violations.js';
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
-const NAME_FORM = 'a letter or digit, then letters, digits, ".", "_" or "-"';
+const NAME_FORM = 'ASCII: a letter or digit, then letters, digits, ".", "_" or "-"';
 export const QUALIFIED_NAME = /^[A-Za-z0-9][A-Za-z0-9._:/-]*$/;
-export const QUALIFIED_NAME_FORM = 'a letter or digit, then letters, digits, ".", "_", "-", ":" or "/"';
+export const QUALIFIED_NAME_FORM = 'ASCII: a letter or digit, then letters, digits, ".", "_", "-", ":" or "/"';
+/** Follows the form of a name, if the thing that it names can have a description. */
+export const USE_DESCRIPTION = '(put any other text in its description)';
 // eslint-disable-next-line no-control-regex -- control characters are what it is about
 const PRINTABLE = /^[^\u0000-\u001f\u007f]*$/;
 const PRINTABLE_FORM = 'without control characters';
@@ -42,6 +45,10 @@ export const POD_TEMPLATE_RULE: TextRule = QUEUE_RULE;
 export const HANDLER_RULE: TextRule = { ...qualifiedName(HANDLER_NAME_MAX_CHARACTERS), quotesText: true };
 export const NODE_ID_RULE: TextRule = qualifiedName(NODE_ID_MAX_CHARACTERS);
 export const SCHEDULE_ID_RULE: TextRule = qualifiedName(NODE_ID_MAX_CHARACTERS);
+export const NEW_SCHEDULE_ID_RULE: TextRule = {
+  ...SCHEDULE_ID_RULE,
+  form: `${QUALIFIED_NAME_FORM} ${USE_DESCRIPTION}`,
+};
 export const JOB_ID_RULE: TextRule = {
   maxCharacters: JOB_ID_MAX_CHARACTERS,
   pattern: QUALIFIED_NAME,
@@ -65,6 +72,12 @@ export const ADDRESS_RULE: TextRule = {
   form: 'host:port',
 };
 export const REASON_RULE: TextRule = { maxCharacters: MESSAGE_MAX_CHARACTERS };
+export const DESCRIPTION_RULE: TextRule = {
+  maxCharacters: DESCRIPTION_MAX_CHARACTERS,
+  // eslint-disable-next-line no-control-regex -- the pattern excludes control characters
+  pattern: /^[^\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f]*$/,
+  form: 'without control characters other than tabs and line breaks',
+};
 /** A cursor in the output of a workflow or an array. It grows with the gaps between the children that were read. */
 export const OUTPUT_CURSOR_RULE: TextRule = { maxCharacters: 256 * 1024 };
 export const USER_RULE: TextRule = {

@@ -317,6 +317,7 @@ const NOT_FOR_WORKERS = [
   'constraints',
   'inputs',
   'limitKeyFrom',
+  'description',
 ] as const;
 
 /**

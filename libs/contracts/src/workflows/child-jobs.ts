@@ -58,7 +58,7 @@ function stepsToWire(
     const note = notes.get(index);
     const { jobId, reason, signal, awaited, allowedFailures } = note ?? {};
     const state = ENUM_NAMES.PartState[states.get(index)];
-    const { task } = step.job;
+    const { task, description } = step.job;
     const isAwaiting = task.kind === 'wait' && task.schedule === undefined && states.get(index) === 'ready';
     const isNeeded = graph.behind[index]?.length !== 0;
     const warnings = [
@@ -71,6 +71,7 @@ function stepsToWire(
       state,
       needs,
       always,
+      description,
       allowedFailures,
       stage: stages.get(index),
       jobId,

@@ -13,13 +13,14 @@ import { enumCodec } from '../enums.js';
 import { patternProblem } from './parameter-patterns.js';
 import { checkTotalSize, readGivenValues, readValues, valueProblem } from './parameter-values.js';
 import { enumValue } from '../validation/reader.js';
+import { USE_DESCRIPTION } from '../validation/rules.js';
 import { pathOf } from '../validation/violations.js';
 import type { Violations } from '../validation/violations.js';
 
 const NAME_RULE = {
   maxCharacters: PARAMETER_NAME_MAX_CHARACTERS,
   pattern: /^[A-Za-z][\w-]*$/,
-  form: 'a letter, then letters, digits, "_" or "-"',
+  form: `ASCII: a letter, then letters, digits, "_" or "-" ${USE_DESCRIPTION}`,
   required: true,
 };
 const TEXT_RULE = { maxCharacters: PARAMETER_TEXT_MAX_CHARACTERS };

@@ -78,7 +78,7 @@ export function checkSignalName(name: string): void {
   violations.add(
     '',
     'job_id',
-    `must end in a signal's name of 1 to 64 letters, digits, "_" and "-", not ${shown(name)}`,
+    `must end in a signal's name of 1 to 64 ASCII letters, digits, "_" and "-", not ${shown(name)}`,
   );
   violations.throwIfAny();
 }

@@ -24,7 +24,7 @@ import {
 import { refuseParameters } from './parameters.js';
 import { checkOptions } from '../specs/option-rules.js';
 import { integer, messageReader } from '../validation/reader.js';
-import { PATH_RULE } from '../validation/rules.js';
+import { PATH_RULE, USE_DESCRIPTION } from '../validation/rules.js';
 import { boundOfSteps, encodeStepsAhead } from '../formats/spec-bytes.js';
 import { checkNestedStep, stepsReadByParameters, withBoundedFanOut } from './nested-workflows.js';
 import { CopiedBytes, stepInheritance } from './step-inheritance.js';
@@ -40,7 +40,7 @@ export type StepJobReader = (wire: WireJobSpec, prefix: string, violations: Viol
 const NAME_RULE = {
   maxCharacters: STEP_NAME_MAX_CHARACTERS,
   pattern: /^[A-Za-z0-9][\w-]*$/,
-  form: 'a letter or digit, then letters, digits, "_" or "-"',
+  form: `ASCII: a letter or digit, then letters, digits, "_" or "-" ${USE_DESCRIPTION}`,
   required: true,
 };
 const CONDITION_RULE = { maxCharacters: MAX_CONDITION_CHARACTERS };

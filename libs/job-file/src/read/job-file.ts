@@ -144,6 +144,7 @@ export function parseJobFile(
     }
     refuseTooMany(jobs.length + listed.length, name);
     const params = isWhole && 'params' in value ? parseParameters(value['params'], place.at('params')) : [];
+    const described = isWhole ? parseDescription(value, place) : {};
     for (const { fields: job, place: at } of listed) {
       if (isShownSchedule(job)) {
         recovery.entry(() => schedules.push(parseShownSchedule(job, at)));
@@ -152,7 +153,7 @@ export function parseJobFile(
       const placeOfJob = at.called(`job ${jobs.length + malformedJobs + 1}`);
       const isParsed = recovery.entry(() => {
         const spec = withParameters(
-          inEnvironment(parseJob(job, placeOfJob, 'submitted', nesting), environment),
+          inEnvironment({ ...described, ...parseJob(job, placeOfJob, 'submitted', nesting) }, environment),
           params,
         );
         jobs.push(withPlainConditions(withPlainValues(spec)));
@@ -194,11 +195,17 @@ function checkTopLevel(document: Fields, place: FilePlace, jobs: readonly Listed
   const known = [
     ...WHOLE_KEYS,
     ...IDEMPOTENCY_KEYS,
+    'description',
     ...(hasJobs ? [...ENVIRONMENT_KEYS, 'params'] : []),
     ...(isWorkflow(jobs) ? WORKFLOW_KEYS : []),
   ];
   refuseKeysOfJobs(document, known, place, 'file');
   refuseUnknown(document, known, place);
+}
+
+/** A file that is no workflow lends its description to the jobs that have none. Without jobs, it is only a comment. */
+function parseDescription({ description }: Fields, place: FilePlace): Pick<JobOptions, 'description'> {
+  return description === undefined ? {} : { description: scalar(description, place.at('description')) };
 }
 
 /** Lists the jobs of a YAML document that is just one job or a list of jobs, without a top-level key such as `jobs`. */

@@ -55,6 +55,7 @@ export const RUN_KEYS: readonly string[] = [
  */
 export const WORKFLOW_KEYS: readonly string[] = [
   ...RUN_KEYS,
+  'description',
   'runAt',
   'uniqueKey',
   'onDuplicate',

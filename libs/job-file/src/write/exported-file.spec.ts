@@ -167,6 +167,7 @@ const OPTIONS = {
   uniqueForMs: 86_400_000,
   consumer: true,
   alias: 'order-7',
+  description: 'Sends: "发票"',
   keep: { succeeded: { forMs: 0 }, failed: { maxJobs: 0, maxAgeMs: 60_000 }, cancelled: {}, freesKey: true },
   cleanUpTimeoutMs: 600_000,
   onFailure: { exec: { command: 'mail', args: [] } },
@@ -179,7 +180,7 @@ const OPTIONS = {
 const STEPS = [
   { name: 'a', job: { exec: EXEC, queue: 'default' }, items: ['007', '{"n":1}'] },
   { name: 'b', job: { http: HTTP }, needs: { a: 'finished' }, when: 'a.length > 0', forEach: 'a' },
-  { name: 'c', job: { wait: { prompt: 'Apply?', timeoutMs: 259_200_000 } } },
+  { name: 'c', job: { wait: { prompt: 'Apply?', timeoutMs: 259_200_000 }, description: '审批' } },
 ] as const;
 const SETTINGS = {
   maxRunning: 4,
@@ -206,6 +207,7 @@ const RULES = {
   lateMs: 7_200_000,
   keepRuns: 0,
   maxRuns: 3,
+  description: '每晚汇总\n# and a second line\n',
   workdays: 'de',
   onDayOff: 'next' as const,
   params: [{ name: 'id', type: 'integer' as const, default: '007', enum: ['007'], pattern: '0.*', description: 'Id' }],

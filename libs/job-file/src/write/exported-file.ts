@@ -100,8 +100,9 @@ export function formatRate({ tokens, perMs, burst, fixedWindow }: RateLimit): st
 }
 
 export function scheduleFields({ spec, ...schedule }: Omit<ExportedSchedule, 'scheduleId'>): Fields {
-  const { timing, job, overlap, catchUp, ...rules } = spec;
+  const { description, timing, job, overlap, catchUp, ...rules } = spec;
   return {
+    ...(description && { description }),
     ...setField(schedule),
     ...timingFields(timing),
     ...(overlap === ('onRequest' in timing ? 'allowAll' : 'skip') ? {} : { overlap }),

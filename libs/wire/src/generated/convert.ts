@@ -915,6 +915,7 @@ export interface ReadJobSpec {
   readonly poll?: ReadPollPolicy;
   readonly cleanUpTimeoutMs?: number;
   readonly keep?: ReadKeepPolicy;
+  readonly description?: string;
 }
 
 export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
@@ -963,6 +964,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.poll) read.poll = readPollPolicy(wire.poll);
   if (wire.cleanUpTimeoutMs !== '0') read.cleanUpTimeoutMs = Number(wire.cleanUpTimeoutMs);
   if (wire.keep) read.keep = readKeepPolicy(wire.keep);
+  if (wire.description !== undefined) read.description = wire.description;
   return read;
 }
 
@@ -1480,6 +1482,7 @@ export interface ReadStepStatus {
   readonly signal: ReadSignal | undefined;
   readonly awaitedRun: ReadAwaitedRun | undefined;
   readonly markedSucceeded: boolean | undefined;
+  readonly description: string | undefined;
 }
 
 export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
@@ -1498,6 +1501,7 @@ export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
     signal: wire.signal ? readSignal(wire.signal) : undefined,
     awaitedRun: wire.awaitedRun ? readAwaitedRun(wire.awaitedRun) : undefined,
     markedSucceeded: wire.markedSucceeded,
+    description: wire.description,
   };
 }
 
@@ -2194,6 +2198,7 @@ export interface ReadScheduleSpec {
   readonly keepRuns?: number;
   readonly onDayOff?: Word<'DayOffPolicy'>;
   readonly maxRuns?: number;
+  readonly description?: string;
 }
 
 export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
@@ -2216,6 +2221,7 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
   const onDayOff = DAY_OFF_POLICY[wire.onDayOff];
   if (onDayOff !== undefined) read.onDayOff = onDayOff;
   if (wire.maxRuns !== undefined) read.maxRuns = wire.maxRuns;
+  if (wire.description !== undefined) read.description = wire.description;
   return read;
 }
 
@@ -3574,6 +3580,7 @@ export interface GivenJobSpec {
   readonly poll?: GivenPollPolicy | null | undefined;
   readonly cleanUpTimeoutMs?: number | string | undefined;
   readonly keep?: GivenKeepPolicy | null | undefined;
+  readonly description?: string | undefined;
 }
 
 export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
@@ -3620,6 +3627,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     poll: given.poll && writePollPolicy(given.poll),
     cleanUpTimeoutMs: given.cleanUpTimeoutMs,
     keep: given.keep && writeKeepPolicy(given.keep),
+    description: given.description,
   };
 }
 
@@ -4192,6 +4200,7 @@ export interface GivenScheduleSpec {
   readonly keepRuns?: number | undefined;
   readonly onDayOff?: Word<'DayOffPolicy'> | undefined;
   readonly maxRuns?: number | undefined;
+  readonly description?: string | undefined;
 }
 
 export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInput {
@@ -4216,6 +4225,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
     keepRuns: given.keepRuns,
     onDayOff: given.onDayOff && ENUM_NAMES.DayOffPolicy[given.onDayOff],
     maxRuns: given.maxRuns,
+    description: given.description,
   };
 }
 
@@ -4695,6 +4705,7 @@ export interface GivenStepStatus {
   readonly signal?: GivenSignal | null | undefined;
   readonly awaitedRun?: GivenAwaitedRun | null | undefined;
   readonly markedSucceeded?: boolean | undefined;
+  readonly description?: string | undefined;
 }
 
 export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
@@ -4713,6 +4724,7 @@ export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
     signal: given.signal && writeSignal(given.signal),
     awaitedRun: given.awaitedRun && writeAwaitedRun(given.awaitedRun),
     markedSucceeded: given.markedSucceeded,
+    description: given.description,
   };
 }
 

@@ -2598,6 +2598,11 @@ const schema: unknown = {
                   "oneof": [
                     "expiresAtMs"
                   ]
+                },
+                "_description": {
+                  "oneof": [
+                    "description"
+                  ]
                 }
               },
               "fields": {
@@ -2783,6 +2788,13 @@ const schema: unknown = {
                 "keep": {
                   "type": "KeepPolicy",
                   "id": 320
+                },
+                "description": {
+                  "type": "string",
+                  "id": 570,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -4037,6 +4049,11 @@ const schema: unknown = {
                   "oneof": [
                     "markedSucceeded"
                   ]
+                },
+                "_description": {
+                  "oneof": [
+                    "description"
+                  ]
                 }
               },
               "fields": {
@@ -4105,6 +4122,13 @@ const schema: unknown = {
                 "markedSucceeded": {
                   "type": "bool",
                   "id": 190,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "description": {
+                  "type": "string",
+                  "id": 570,
                   "options": {
                     "proto3_optional": true
                   }
@@ -4656,6 +4680,11 @@ const schema: unknown = {
                   "oneof": [
                     "maxRuns"
                   ]
+                },
+                "_description": {
+                  "oneof": [
+                    "description"
+                  ]
                 }
               },
               "fields": {
@@ -4766,6 +4795,13 @@ const schema: unknown = {
                 "maxRuns": {
                   "type": "uint32",
                   "id": 200,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "description": {
+                  "type": "string",
+                  "id": 570,
                   "options": {
                     "proto3_optional": true
                   }

@@ -450,6 +450,9 @@ class JobSpec(TypedDict, total=False):
     it fails for a cause that its handler can't catch, such as a timeout or a crash."""
     keep: KeepPolicy
     """How long the job is kept after its end, and how many finished jobs its queue then keeps."""
+    description: str
+    """What the job, step or workflow is for, as plain text in any language. Lists, the console and alerts
+    show it. At most 1,024 characters. Steps don't inherit it, and workers don't get it."""
 
 
 class ExecTask(TypedDict, total=False):
@@ -683,7 +686,8 @@ class Step(TypedDict, total=False):
     """One step of a workflow."""
 
     name: str
-    """The step's name: up to 64 letters, digits, "_" and "-"."""
+    """The step's name: up to 64 ASCII letters, digits, "_" and "-". Its job can have a description in any
+    language."""
     job: JobSpec | HasSpec
     """The job that the step runs. It must not have on_failure. It may be a workflow, which may contain one
     more level. If such a step has items, 32 of them run at once unless its `array` sets max_running."""
@@ -957,6 +961,9 @@ class JobOptions(TypedDict, total=False):
     it fails for a cause that its handler can't catch, such as a timeout or a crash."""
     keep: KeepPolicy
     """How long the job is kept after its end, and how many finished jobs its queue then keeps."""
+    description: str
+    """What the job, step or workflow is for, as plain text in any language. Lists, the console and alerts
+    show it. At most 1,024 characters. Steps don't inherit it, and workers don't get it."""
 
 
 class WorkflowOptions(TypedDict, total=False):
@@ -1096,6 +1103,9 @@ class WorkflowOptions(TypedDict, total=False):
     it fails for a cause that its handler can't catch, such as a timeout or a crash."""
     keep: KeepPolicy
     """How long the job is kept after its end, and how many finished jobs its queue then keeps."""
+    description: str
+    """What the job, step or workflow is for, as plain text in any language. Lists, the console and alerts
+    show it. At most 1,024 characters. Steps don't inherit it, and workers don't get it."""
 
 
 class JobFilter(TypedDict, total=False):
@@ -1539,6 +1549,9 @@ class ScheduleSpec(TypedDict, total=False):
     max_runs: int
     """No further runs are scheduled once the schedule has submitted this many jobs since it was created.
     Skipped times don't count. Triggers and backfills count, but are never held back. At least 1."""
+    description: str
+    """What the schedule is for, as plain text in any language. Lists, the console and alerts show it. At
+    most 1,024 characters."""
 
 
 class Timing(TypedDict, total=False):
@@ -2121,6 +2134,9 @@ class StepStatus:
     """Set for a step that waits for the run of a schedule, once the step's turn has come."""
     marked_succeeded: bool | None = None
     """True if a retry has marked the step as succeeded without running it."""
+    description: str | None = None
+    """The description of the step's job. Unset if it has none, or if the workflow is too large for a
+    response."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -378,3 +378,12 @@ async def test_the_async_test_client_drains_groups_and_records_schedules() -> No
     assert raised.value.error_type == "ValueError"
     assert [job.state async for job in client.list()] == ["failed", "succeeded"]
     assert await client.result(job_id) == [3]
+
+
+def test_a_step_with_a_description_keeps_the_type_of_its_result(client: synod.Client) -> None:
+    flow = synod.Workflow(description="每晚汇总").step("load", tasks.day.job(2), description="加载")
+    job_id = client.submit(flow)
+    job = client.wait(job_id)
+    assert job.parts is not None
+    assert [job.spec["description"], job.parts.steps[0].description] == ["每晚汇总", "加载"]
+    assert client.run(flow) == {"load": date(1, 1, 2)}

@@ -284,3 +284,14 @@ def test_an_unconfirmed_or_refused_task_is_not_sent_again(app: Any, spy: Mock, k
     with pytest.raises(OperationalError):
         app.send_task("note")
     assert spy.submit.call_count == 1
+
+
+@pytest.mark.parametrize(
+    ("task_name", "label"),
+    [("shop.mail", None), ("发送邮件", "发送邮件"), ("two\nlines", "two lines"), ("📈" * 300, "📈" * 128)],
+    ids=["plain", "chinese", "control", "long"],
+)
+def test_a_name_that_gets_a_hash_is_also_a_label(app: Any, queue: str, task_name: str, label: str | None) -> None:
+    app.send_task(task_name)
+    [job] = synod.default_client().list(queue=queue)
+    assert job.spec["labels"].get("name") == label

@@ -56,7 +56,7 @@ def test_a_worker_and_a_sender_are_told_which_tasks_name_the_cluster_refuses(
 ) -> None:
     (harness.directory / "shop.py").write_text("import synod\n@synod.task\ndef größe(): ...", encoding="utf-8")
     assert exit_status(harness.spawn("shop")) == 1
-    assert '"shop.größe" must be a letter or digit' in capfd.readouterr().err
+    assert '"shop.größe" must be ASCII' in capfd.readouterr().err
     with pytest.raises(synod.InvalidArgumentError, match=r"shop\.größe"):
         harness.client.submit({"handler": {"handler": "shop.größe"}})
 

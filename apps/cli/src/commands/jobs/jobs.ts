@@ -4,6 +4,7 @@ import { checked, withExamples } from '../../flags/flags.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../../job-options/job-filter-flags.js';
 import { itemsText, jobName, stateOf } from '../../output/child-jobs-text.js';
 import { paintState } from '../../output/colours.js';
+import { descriptionColumns } from '../../output/description-text.js';
 import { originText, outdatedMark, taskWithProgress } from '../../output/job-text.js';
 import { notKeptText } from '../../output/not-kept-text.js';
 import { purposeColumns } from '../../output/parameter-text.js';
@@ -131,6 +132,7 @@ function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAtt
     { title: 'submitted', value: submitted(localTime), narrow: submitted(shortLocalTime), dispensable: 5 },
     { title: 'took', value: took, align: 'right' as const, dispensable: 2 },
     ...(sort === undefined ? [] : [{ title: sort, value: SORTED_VALUES[sort] }]),
+    ...descriptionColumns(jobs, ({ spec }) => spec.description),
   ];
 }
 

@@ -55,6 +55,17 @@ const RICH = [
   'zone',
 ];
 
+it('a description is set by a flag, kept by other edits, listed, shown and unset', async () => {
+  await run('create', 'x', ...NIGHTLY, '--description', 'Nightly sales', '--', 'tar');
+  await run('edit', 'x', '--retries', '2');
+  await run('list');
+  expect(io.stdout.text).toMatch(/DESCRIPTION\n.* Nightly sales\n/);
+  await run('show', 'x');
+  expect(io.stdout.text).toMatch(/^about: +Nightly sales$/m);
+  await run('edit', 'x', '--unset', 'description');
+  expect(specOf()?.description).toBeUndefined();
+});
+
 describe('edit', () => {
   beforeEach(async () => {
     await run('create', 'x', ...NIGHTLY, ...RICH, '--', 'tar', '-c');

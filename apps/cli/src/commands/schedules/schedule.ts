@@ -2,6 +2,7 @@ import type { FiringDecision, Job, NotKept, Schedule, ScheduleFilter } from '@sy
 import { option, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
 import { checked, withExamples } from '../../flags/flags.js';
+import { descriptionColumns } from '../../output/description-text.js';
 import { taskText } from '../../output/job-text.js';
 import { notKeptText } from '../../output/not-kept-text.js';
 import { lastText, ledgerColumns, scheduleText, timingText } from '../../output/schedule-text.js';
@@ -88,6 +89,7 @@ async function showSchedules(session: CliSession, { prefix, queue, handler }: Sc
     { title: 'skipped', value: (it: Schedule) => `${it.counts.skipped}`, align: 'right' as const, dispensable: 1 },
     { title: 'missed', value: (it: Schedule) => `${it.counts.missed}`, align: 'right' as const, dispensable: 2 },
     { title: 'last', value: lastText, dispensable: 5 },
+    ...descriptionColumns(schedules, ({ spec }) => spec.description ?? spec.job.description),
   ];
   const isFiltered = (prefix ?? queue ?? handler) !== undefined;
   const ifEmpty = isFiltered ? 'no schedules match' : 'no schedules; make one with synod schedule create';

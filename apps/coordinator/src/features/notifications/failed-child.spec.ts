@@ -54,6 +54,17 @@ describe('the message about a failed workflow or array', () => {
     expect(title).toBe('A job of the queue default failed');
   });
 
+  it('has the descriptions of the workflow and the step in lines of their own, and not in the title', async () => {
+    const load = aStep('load');
+    const described = { ...load, job: { ...load.job, description: '加载\r\nBcc: x\n' } };
+    const state = watched({ ...aWorkflow(described), description: '销'.repeat(1_000) });
+    await state.run('load', FAILURE);
+    const { job, title, details } = await sent(state);
+    expect(job).toMatchObject({ description: '销'.repeat(1_000), partDescription: described.job.description });
+    expect(details.slice(0, 2)).toEqual([`Description: ${'销'.repeat(199)}…`, 'Step description: 加载 Bcc: x']);
+    expect(title).toBe('A job of the queue default failed');
+  });
+
   it("is sent if a step's expected error fails the workflow", async () => {
     const state = watched(aWorkflow(aStep('reserve'), aStep('ship', ['reserve'])));
     await state.run('reserve', { ...FAILURE, expectedError: true });

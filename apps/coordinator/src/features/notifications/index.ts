@@ -69,6 +69,7 @@ export function notificationsFeature(
     clusterId,
     consoleUrl,
     findScheduleDay: scheduleDays(view),
+    descriptionOfSchedule: (scheduleId: string) => view.schedule(scheduleId)?.spec.description,
     describeWaits: waitsOfSchedules(view, wallMs),
   };
   const dispatcher = new NotificationDispatcher({

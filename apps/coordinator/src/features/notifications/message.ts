@@ -3,6 +3,7 @@ import type { FailedJob, IncidentRecord, JobNames, OutboxMessage, Subject, Alert
 import { taskName } from '@synod/wire';
 import { keyWarning, warningText } from '../backlog/index.js';
 import type { DescribeWaits } from './awaited-runs.js';
+import { keepStart } from './chat/chat-text.js';
 import { splitComponentId } from './component-ids.js';
 import { nameWithItems } from '../workflows/index.js';
 import type { FailedChild } from './failed-child.js';
@@ -25,6 +26,8 @@ export interface Message {
   readonly count: number;
   readonly link?: string | undefined;
   readonly scheduleId?: string | undefined;
+  /** The description of the schedule that the alert is about, or whose run it is about. */
+  readonly scheduleDescription?: string | undefined;
   readonly memberId?: string | undefined;
   readonly nominalMs?: number | undefined;
   readonly workers?: IncidentRecord['facts']['workers'];
@@ -60,6 +63,8 @@ interface MessageWait extends MessageNames {
 interface MessageJob extends Omit<FailedJob, 'stdoutTail' | 'stderrTail'> {
   /** The name of the child job that explains the failure. */
   readonly part?: string;
+  /** The description of `part`, if it differs from the job's own. */
+  readonly partDescription?: string;
   /** The items on the way to `part`, outermost first. Long ones are shortened. */
   readonly items?: readonly string[];
   readonly lastLines: readonly string[];
@@ -70,10 +75,13 @@ export interface MessageSource {
   /** Returns undefined if there is no console to link to. */
   readonly consoleUrl: () => string | undefined;
   readonly findScheduleDay?: FindScheduleDay;
+  readonly descriptionOfSchedule?: (scheduleId: string) => string | undefined;
   readonly describeWaits?: DescribeWaits;
 }
 
 const LINES_OF_EACH_STREAM = 10;
+/** Chat services cut the end of a long message, where descriptions would push out the cause of a failure. */
+const MAX_DESCRIPTION_CHARACTERS = 200;
 const NOT_STARTED = 'no worker started it in time';
 
 export function incidentKeyOf(clusterId: string, { order }: IncidentRecord): string {
@@ -82,7 +90,7 @@ export function incidentKeyOf(clusterId: string, { order }: IncidentRecord): str
 
 export function messageOf(
   { order, phase, incident }: OutboxMessage,
-  { clusterId, consoleUrl, findScheduleDay, describeWaits }: MessageSource,
+  { clusterId, consoleUrl, findScheduleDay, descriptionOfSchedule, describeWaits }: MessageSource,
   child?: FailedChild,
   waitingItems: readonly string[] = [],
 ): Message {
@@ -91,6 +99,7 @@ export function messageOf(
   const job = phase === 'over' || facts.job === undefined ? undefined : messageJob(facts.job, child);
   const wait = messageWait(incident, waitingItems);
   const runs = new RunText(incident, findScheduleDay);
+  const scheduleDescription = descriptionOfSchedule?.(runs.scheduleId);
   const isLate = subject.kind === 'schedule' && subject.trouble === 'late' && phase !== 'over';
   return {
     id: `${clusterId}-m${order}`,
@@ -103,6 +112,7 @@ export function messageOf(
         ? titleOfEnd(incident, runs)
         : `${problemOf(incident, runs)}${phase === 'continues' ? ` (${count} times so far)` : ''}`,
     details: [
+      ...descriptionDetails(scheduleDescription, job ?? wait ?? {}),
       ...nameDetails(job ?? wait ?? {}),
       ...runs.runDetails(),
       ...(job ? jobDetails(job) : []),
@@ -116,6 +126,7 @@ export function messageOf(
     count,
     link: base && `${base}${job ? `/jobs/${job.jobId}` : pathOf(subject)}`,
     scheduleId: subject.kind === 'schedule' ? subject.id : undefined,
+    scheduleDescription,
     memberId: memberIdOf(subject),
     nominalMs: facts.nominalMs,
     workers: facts.workers,
@@ -214,6 +225,17 @@ function nameDetails({ handler, name, limitKey }: MessageNames): readonly string
   return Object.entries(facts).flatMap(([title, value]) => (value ? `${title}: ${oneLine(value)}` : []));
 }
 
+function descriptionDetails(
+  ofSchedule: string | undefined,
+  { description, partDescription }: MessageNames & Pick<MessageJob, 'partDescription'>,
+): readonly string[] {
+  const facts = { 'Schedule description': ofSchedule, Description: description, 'Step description': partDescription };
+  return Object.entries(facts).flatMap(([title, value = '']) => {
+    const text = keepStart(oneLine(value).trim(), MAX_DESCRIPTION_CHARACTERS);
+    return text === '' ? [] : `${title}: ${text}`;
+  });
+}
+
 function jobDetails({
   jobId,
   part = '',
@@ -248,6 +270,7 @@ function messageWait(
     handler: wait.handler,
     name: wait.name,
     limitKey: wait.limitKey,
+    description: wait.description,
     items: items.length === 0 ? undefined : items,
     prompt: plain(wait.prompt),
     command: `synod job signal ${id}`,
@@ -306,13 +329,15 @@ function messageJob(job: FailedJob, child: FailedChild | undefined): MessageJob 
   if (child === undefined) return withLines(job);
   const { jobId, state, queue } = job;
   const { part, items } = child;
+  const { description: partDescription, ...ofChild } = child.job;
   const cause = child.job.state === 'expired' ? NOT_STARTED : child.job.message;
   // A parent's own message, such as "2 of 10 failed", may lack the cause. A stopped child has none to add.
   const addsCause = child.job.state !== 'cancelled' && !job.message.includes(cause);
   const message = addsCause ? `${job.message}; ${nameWithItems(part, items)}: ${cause}` : job.message;
   return {
-    ...withLines({ ...job, ...child.job, jobId, state, queue, message }),
+    ...withLines({ ...job, ...ofChild, jobId, state, queue, message }),
     part,
+    ...(partDescription && partDescription !== job.description && { partDescription }),
     ...(items.length > 0 && { items }),
   };
 }

@@ -1,6 +1,7 @@
 import type { EndedRun, IncidentRecord, OutboxMessage, RunFacts, ScheduleRecord } from '@synod/jobs';
 import { formatTiming } from '@synod/cron';
 import { chatText } from './chat/chat-text.js';
+import { SLACK } from './chat/slack.js';
 import { messageOf } from './message.js';
 import { scheduleDays } from './run-text.js';
 
@@ -28,6 +29,19 @@ function message(changes: Partial<IncidentRecord>, phase: OutboxMessage['phase']
   const source = { clusterId: 'test', consoleUrl: () => undefined, findScheduleDay: scheduleDays(view), describeWaits };
   return messageOf({ order: 2, phase, incident } as OutboxMessage, source);
 }
+
+it.each([
+  ['a late schedule', { subject: { ...FAILED, trouble: 'late' }, facts: { nominalMs: NOMINAL_MS } }],
+  ['a waiting step', { subject: WAITING, facts: { wait: WAIT, run: RUN } }],
+])("the message about %s has the schedule's description, with which it mentions nobody", (_, changes) => {
+  const incident = { order: 1, sinceMs: 0, count: 1, ...changes } as IncidentRecord;
+  const descriptionOfSchedule = (id: string) => (id === 'sales' ? '销售 <!channel>' : undefined);
+  const source = { clusterId: 'test', consoleUrl: () => undefined, descriptionOfSchedule };
+  const sent = messageOf({ order: 2, phase: 'began', incident } as OutboxMessage, source);
+  expect(sent.scheduleDescription).toBe('销售 <!channel>');
+  expect(sent.details[0]).toBe('Schedule description: 销售 <!channel>');
+  expect(JSON.stringify([SLACK.format(sent), chatText(sent)])).not.toContain('<!channel>');
+});
 
 function aFailedRun(day: number): EndedRun {
   const date = `2025-02-${day}`;

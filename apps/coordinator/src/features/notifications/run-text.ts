@@ -56,7 +56,8 @@ export function scheduleDays(view: Pick<JobsView, 'schedule' | 'workdaySet'>): F
 
 /** Says which runs an incident is about. */
 export class RunText {
-  private readonly scheduleId: string;
+  /** Empty if the incident is about no schedule, and about no run of one. */
+  readonly scheduleId: string;
 
   constructor(
     private readonly incident: IncidentRecord,

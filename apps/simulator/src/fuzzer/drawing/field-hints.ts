@@ -45,6 +45,7 @@ const SIGNING_KEYS = [`whsec_${'a'.repeat(32)}`, `whsec_${'b'.repeat(32)}`];
 const CRON = ['* * * * *', '0 0 * * *', '0 0 * * *'];
 const INTERVALS_MS = [1_000, 10_000, 60_000, DAY_MS];
 const ULIMITS = ['as', 'core', 'cpu', 'fsize', 'nofile', 'nproc', 'stack'];
+const DESCRIPTIONS = ['Nightly sales', '每晚汇总销售额 📈', 'Two "lines"\nof <text>\n'];
 const PARAMETER_VALUES = [{ p0: '1' }, { p0: '2' }, { p0: '1', p1: '2' }];
 
 export const stepName = (index: number): string => `s${index}`;
@@ -133,6 +134,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'JobSpec.limitKeyFrom': { values: (place) => (isInStep(place) && place.dice.chance(0.6) ? 'item' : 'params.p0') },
   'JobSpec.uniqueKey': { values: KEYS },
   'JobSpec.alias': { values: ALIASES },
+  'JobSpec.description': { values: DESCRIPTIONS },
   'JobSpec.cleanUpTimeoutMs': { chance: ({ dice }) => dice.habit('clean-ups', [0, 0.2, 0.6]) },
   'JobSpec.keep': { chance: (place) => (isOnFailure(place) ? 0.4 : place.dice.habit('keep policies', [0.05, 0.3])) },
   'KeepPolicy.succeeded': { chance: 0.6 },
@@ -257,6 +259,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'ScheduleSpec.workdays': { chance: 0.3, values: WORKDAY_SETS },
   'ScheduleSpec.params': {},
   'ScheduleSpec.maxRuns': { values: [1, 3, 50] },
+  'ScheduleSpec.description': { values: DESCRIPTIONS },
   'ScheduleSpec.keepRuns': { values: [0, 1, 2] },
   'Timing.onRequest': { weight: () => 0.5 },
   'IntervalTiming.offsetMs': { values: [100] },

@@ -19,8 +19,11 @@ export interface CallMatch {
   readonly newJobIndex?: number | undefined;
 }
 
-/** Returns a hash of a job's handler and payload, followed by a hash of its options. */
-export function fingerprintOf({ handler, ...options }: HandlerJob, formOf = (payload: unknown) => payload): string {
+/** Returns a hash of a job's handler and payload, followed by a hash of its options without the description. */
+export function fingerprintOf(
+  { handler, description: _, ...options }: HandlerJob,
+  formOf = (payload: unknown) => payload,
+): string {
   const { payload, json } = handler;
   const value = payload === undefined ? json : unlessThrown(() => plainValueOf(Buffer.from(payload)));
   return hashOf([handler.handler, formOf(value)]) + hashOf(options);

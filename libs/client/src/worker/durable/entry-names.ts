@@ -136,7 +136,7 @@ function nameProblem(method: Method | 'patched', name: unknown): string | undefi
   if (typeof name !== 'string') return `the first argument of ${method} must be a name`;
   const shown = JSON.stringify(name.slice(0, JOURNAL_NAME_MAX_CHARACTERS));
   if (method === 'waitForSignal' && !isSignalName(name)) {
-    return `the name of a signal must have 1 to 64 letters, digits, "_" and "-", unlike ${shown}`;
+    return `the name of a signal must have 1 to 64 ASCII letters, digits, "_" and "-", unlike ${shown}`;
   }
   if (name === '' || name.length > JOURNAL_NAME_MAX_CHARACTERS || /[\p{Cc}\p{Surrogate}]/u.test(name)) {
     return `the name of a ${method === 'patched' ? 'patch' : method} must have 1 to ${JOURNAL_NAME_MAX_CHARACTERS} printable characters, unlike ${shown}`;

@@ -101,7 +101,7 @@ export function selectOf(name: string, options: SelectOptions, nameOfCall: (call
   }
   if (!isListOf(signals, SELECT_SIGNALS_MAX, (signal) => typeof signal === 'string' && isSignalName(signal))) {
     throw new DurableStepError(
-      `the signals of "${name}" must be a list of at most ${SELECT_SIGNALS_MAX} names with 1 to 64 letters, digits, "_" and "-"`,
+      `the signals of "${name}" must be a list of at most ${SELECT_SIGNALS_MAX} names with 1 to 64 ASCII letters, digits, "_" and "-"`,
     );
   }
   if (calls.length + topics.length + signals.length === 0 && timeoutMs === undefined) {

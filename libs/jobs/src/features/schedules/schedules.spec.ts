@@ -54,6 +54,34 @@ const ledger = (driver: Driver): string[] => brief(schedule(driver).ledger);
 const lastJob = (driver: Driver): string =>
   schedule(driver).ledger.findLast((it) => it.jobId !== undefined)?.jobId ?? '';
 
+describe('a description', () => {
+  const described = { description: '每晚备份', job: aSpec({ description: 'Copies the database' }) };
+
+  it('changes without a lost, repeated or extra run, and without a new deadline for lateness', () => {
+    const driver = begun({ lateMs: 60 * SECOND, overlap: 'allowAll' });
+    fire(driver, 1, [1]);
+    const { spec: _spec, revision: _revision, changedAtMs: _changedAtMs, ...progress } = schedule(driver);
+    driver.nowMs = START_MS + 3 * SECOND;
+    expect(set(driver, { lateMs: 60 * SECOND, overlap: 'allowAll', ...described })).toMatchObject({
+      change: 'updated',
+    });
+    expect(schedule(driver)).toEqual(expect.objectContaining(progress));
+    expect(schedule(driver).spec).toMatchObject(described);
+    fire(driver, 3, [2]);
+    expect(ledger(driver)).toEqual(['fired due job', 'fired due job']);
+    expect(driver.job(lastJob(driver)).spec.description).toBe('Copies the database');
+  });
+
+  it.each([{ description: described.description }, { job: described.job }])(
+    'is refused below feature level 19 (%#)',
+    (changes) => {
+      const driver = new Driver();
+      driver.raiseLevel(18);
+      expect(set(driver, changes)).toEqual(refused({ code: 'featureLevelTooLow', needed: 19, level: 18 }));
+    },
+  );
+});
+
 describe('a schedule', () => {
   it('submits a job for a nominal time that is due, and links the job and the schedule to each other', () => {
     const driver = begun({ job: aSpec({ queue: 'nightly' }) });

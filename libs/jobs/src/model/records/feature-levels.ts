@@ -243,6 +243,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a handler can have as many calls open as it may start',
       'a submission is not merged into a job of another handler',
       'named limits, which span queues',
+      'descriptions of schedules, jobs and steps',
       'prefetching of workflow steps',
       'a job that fails with an expected error raises no alert, and is no dead letter',
       'alerts name the handler, the name and the limit key of their job',
@@ -589,6 +590,9 @@ export const TRUNCATED_RESULTS_LEVEL = 19;
 
 /** The feature level from which a journal shows whether an entry has followed a true answer of `patched`. */
 export const PENDING_PATCHES_LEVEL = 19;
+
+/** The feature level from which schedules, jobs and steps can have a description. */
+export const DESCRIPTIONS_LEVEL = 19;
 
 /**
  * The lowest feature level at which a coordinator serves, which is that of version 0.8. Below it, a coordinator only

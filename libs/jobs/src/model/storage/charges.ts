@@ -202,6 +202,7 @@ function textBytes(spec: JobSpec): number {
   const { resources, limitKey = '', limitKeyFrom = '', uniqueKey = '', alias = '', constraints, retry, inputs } = spec;
   let bytes = taskBytes(spec.task) + mapBytes(spec.labels) + mapBytes(spec.workerLabels);
   bytes += spec.placementKey.length + limitKey.length + limitKeyFrom.length + uniqueKey.length + alias.length;
+  if (spec.description !== undefined) bytes += spec.description.length;
   if (resources !== undefined) bytes += mapBytes(resources);
   if (constraints !== undefined) bytes += valueBytes(constraints);
   if (retry !== undefined) bytes += valueBytes(retry.notRetriedErrors);

@@ -314,7 +314,7 @@ function describe(state: JobsState, job: JobEntry): FailedJob {
   return { ...described, message: allowedFailuresText(job.parts) };
 }
 
-/** A child job that has no name or limit key of its own gets that of `root`, its outermost job. */
+/** A child job that has no name, limit key or description of its own gets that of `root`, its outermost job. */
 function namesInAlert({ featureLevel }: JobsState, job: JobEntry, root = job): JobNames {
   return featureLevel < ALERT_NAMES_LEVEL ? {} : { ...namesOfJob(root.spec), ...namesOfJob(job.spec) };
 }

@@ -36,7 +36,12 @@ function redactedFacts({ deletions }: JobsState, { facts, subject }: IncidentRec
   return undefined;
 }
 
-/** A job's name and limit key may identify a customer. Its handler's name doesn't. */
-function withoutOwnNames<Named extends JobNames>({ name: _name, limitKey: _limitKey, ...others }: Named) {
+/** A job's name, limit key and description may identify a customer. Its handler's name doesn't. */
+function withoutOwnNames<Named extends JobNames>({
+  name: _name,
+  limitKey: _limitKey,
+  description: _description,
+  ...others
+}: Named) {
   return others;
 }

@@ -14,9 +14,11 @@ _HALF_CHARACTERS = 12
 
 
 def of_spec(spec: Mapping[str, Any]) -> str:
-    """Takes a handler job as the client's `encode` returns it."""
+    """Takes a handler job as the client's `encode` returns it. A description doesn't count."""
     call = spec["handler"]
-    return _hash([call.get("handler"), _payload_of(call)]) + _hash({**spec, "handler": None})
+    options = {**spec, "handler": None}
+    options.pop("description", None)
+    return _hash([call.get("handler"), _payload_of(call)]) + _hash(options)
 
 
 def _payload_of(call: Mapping[str, Any]) -> object:

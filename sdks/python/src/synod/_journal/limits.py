@@ -38,7 +38,7 @@ def name_problem(name: object, kind: str) -> str | None:
         return f"the first argument of a durable call is its name, which must be a str, not {type(name).__name__}"
     shown = repr(name[:MAX_NAME_CHARACTERS])
     if kind == "signal" and not _SIGNAL_NAME.fullmatch(name):
-        return f'{shown} can\'t name a signal: use 1 to 64 letters, digits, "_" and "-"'
+        return f'{shown} can\'t name a signal: use 1 to 64 ASCII letters, digits, "_" and "-"'
     if not 0 < characters_in(name) <= MAX_NAME_CHARACTERS or _CONTROL_OR_SURROGATE.search(name):
         return (
             f"{shown} can't name a durable call: use 1 to {MAX_NAME_CHARACTERS} characters, without control characters"

@@ -30,6 +30,8 @@ LIMIT_KEY_PROPERTY = "synod_limit_key"
 """The property of a message that holds its job's limit key."""
 CHORD_UNLOCK = "celery.chord_unlock"
 """The task that polls for a chord's end and sends its body, if the result backend doesn't count the members."""
+_MAX_SHOWN_CHARACTERS = 128
+"""A label's value has up to 256 UTF-16 code units, and a character may take two."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -104,13 +106,14 @@ class TaskMessage:
 
     def submit_after(self, job_id: str) -> str:
         """Submits the job with which the task of `job_id` continues."""
-        return submit_jobs([{**self.job_spec(), "labels": task_labels() | {CONTINUES_LABEL: job_id}}])[0]
+        spec = self.job_spec()
+        return submit_jobs([{**spec, "labels": {**spec["labels"], CONTINUES_LABEL: job_id}}])[0]
 
     def job_spec(self) -> JobSpec:
         spec: JobSpec = {
             "handler": {"handler": handler_name(self.headers["task"]), "payload": json.dumps(vars(self)).encode()},
             "queue": queue_name(self.queue),
-            "labels": task_labels(),
+            "labels": task_labels() | _name_label(self.headers["task"]),
             "worker_labels": queue_label(self.queue),
             "priority": self.job_priority,
             # The unique key is only an index for finding the job. Celery runs a task twice if its id is sent twice.
@@ -136,6 +139,13 @@ def is_task_message(payload: object) -> bool:
 def task_labels() -> dict[str, str]:
     """Tells the jobs of this application's tasks from other jobs, including the tasks of another queue prefix."""
     return {TASK_LABEL: _with_prefix("task")}
+
+
+def _name_label(task_name: str) -> dict[str, str]:
+    """The label by which lists, the console and alerts show a name that the handler's name doesn't spell out."""
+    if handler_name(task_name) == task_name:
+        return {}
+    return {"name": re.sub(r"[\x00-\x1f\x7f]", " ", task_name[:_MAX_SHOWN_CHARACTERS])}
 
 
 def queue_label(queue: str) -> dict[str, str]:

@@ -87,6 +87,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "poll": Field("poll", "PollPolicy", has_presence=True),
         "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
         "keep": Field("keep", "KeepPolicy", has_presence=True),
+        "description": Field("description", "string", has_presence=True),
     },
     "ExecTask": {
         "command": Field("command", "string"),
@@ -273,6 +274,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "poll": Field("poll", "PollPolicy", has_presence=True),
         "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
         "keep": Field("keep", "KeepPolicy", has_presence=True),
+        "description": Field("description", "string", has_presence=True),
     },
     "WorkflowOptions": {
         "env": Field("env", "string", is_map=True),
@@ -319,6 +321,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "poll": Field("poll", "PollPolicy", has_presence=True),
         "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
         "keep": Field("keep", "KeepPolicy", has_presence=True),
+        "description": Field("description", "string", has_presence=True),
     },
     "JobFilter": {
         "states": Field("states", "JobState", is_list=True),
@@ -495,6 +498,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "keep_runs": Field("keepRuns", "int32", has_presence=True),
         "on_day_off": Field("onDayOff", "DayOffPolicy"),
         "max_runs": Field("maxRuns", "int32", has_presence=True),
+        "description": Field("description", "string", has_presence=True),
     },
     "Timing": {
         "cron": Field("cron", "CronTiming", has_presence=True),
@@ -735,6 +739,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "signal": Field("signal", "Signal", has_presence=True),
         "awaited_run": Field("awaitedRun", "AwaitedRun", has_presence=True),
         "marked_succeeded": Field("markedSucceeded", "bool", has_presence=True),
+        "description": Field("description", "string", has_presence=True),
     },
     "Signal": {
         "rejected": Field("rejected", "bool"),

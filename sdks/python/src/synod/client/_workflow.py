@@ -41,6 +41,7 @@ class Workflow:
     def __init__(self, **options: Unpack[WorkflowOptions]) -> None:
         self._options = snapshot(options)
         self._steps: dict[str, Step] = {}
+        self._descriptions: dict[str, str] = {}
         self._ignored: dict[str, Collection[IgnoredKey]] = {}
         self._without_needs: set[str] = set()
 
@@ -49,6 +50,7 @@ class Workflow:
         name: str,
         job: JobSpec | HasSpec,
         *,
+        description: str | None = None,
         needs: Sequence[str] | Mapping[str, Literal["succeeded", "ran", "failed", "finished", "watched"]] | None = None,
         when: str | None = None,
         for_each: str | Iterable[object] | None = None,
@@ -62,8 +64,9 @@ class Workflow:
         """Add a step to this workflow, and return the workflow.
 
         Args:
-            name: Up to 64 letters, digits, `_` and `-`.
+            name: Up to 64 ASCII letters, digits, `_` and `-`.
             job: What the step runs. If it is another `Workflow`, the step gets a copy of it, and holds no worker.
+            description: What the step is for, in any language. It becomes the description of the step's job.
             needs: The steps that must succeed first, or a dict with the outcome that each must have.
             when: A condition on earlier results, such as `extract.rows > 0`. If it is false, the step is skipped.
                 The right side is a fixed value, and needs quotes if it looks like a path.
@@ -108,6 +111,8 @@ class Workflow:
             if not step["items"]:
                 raise InvalidArgumentError.for_field("for_each", f"is empty: leave the step {name!r} out")
         self._steps[name] = step
+        if description is not None:
+            self._descriptions[name] = description
         self._ignored[name] = snapshot(ignore)
         if needs is None:
             self._without_needs.add(name)
@@ -147,6 +152,13 @@ class Workflow:
             step["job"] = step["job"].spec
         return step
 
+    def _with_description(self, name: str) -> Step:
+        step = self._steps[name]
+        if name not in self._descriptions:
+            return step
+        job = cast(JobSpec, getattr(step["job"], "spec", step["job"]))
+        return {**step, "job": {**job, "description": self._descriptions[name]}}
+
     def has_items(self, name: str) -> bool:
         """Whether the step has `for_each`."""
         return "for_each" in self._steps[name] or "items" in self._steps[name]
@@ -165,7 +177,7 @@ class Workflow:
         """The workflow as a job spec. It raises for a step that would certainly lose work, or do it wrongly."""
         given = {name: self._as_given(name) for name in self._steps}
         refuse_mistakes(given, self._ignored, self._options.get("on_failure"))
-        task: dict[str, Any] = {"steps": list(self._steps.values())}
+        task: dict[str, Any] = {"steps": [self._with_description(name) for name in self._steps]}
         spec: dict[str, Any] = {"workflow": task}
         for name, value in self._options.items():
             owner = task if name in WorkflowTask.__annotations__ else spec

@@ -18,9 +18,9 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "http": {"message": "HttpTask"},
         "workflow": {"message": "WorkflowTask"},
         "wait": {"message": "WaitTask"},
-        "queue": {"maxCharacters": 64, "pattern": "^[A-Za-z0-9][A-Za-z0-9._-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\" or \"-\""},
-        "labels": {"maxItems": 64, "maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters", "names": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True}},
-        "workerLabels": {"maxItems": 64, "maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters", "names": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True}},
+        "queue": {"maxCharacters": 64, "pattern": "^[A-Za-z0-9][A-Za-z0-9._-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\" or \"-\""},
+        "labels": {"maxItems": 64, "maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters", "names": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True}},
+        "workerLabels": {"maxItems": 64, "maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters", "names": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True}},
         "placementKey": {"maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters"},
         "placementOptions": {"message": "PlacementOptions"},
         "lostAfterMs": {"min": 3000, "max": 86400000, "unit": "ms", "allowsZero": True},
@@ -35,7 +35,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "limitKey": {"maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters"},
         "limitKeyFrom": {"maxCharacters": 256},
         "array": {"message": "ArraySpec"},
-        "resources": {"names": {"pattern": "^[A-Za-z][\\w./-]{0,63}\\Z", "form": "up to 64 letters, digits, \".\", \"_\", \"-\" or \"/\""}, "min": 0, "max": 1125899906842624, "multipleOf": 1, "entries": {"cpus": {"problem": "is called cpu"}, "gpus": {"problem": "is called gpu"}, "mem": {"problem": "is called memory"}, "ram": {"problem": "is called memory"}, "cpu": {"min": 0, "max": 100000}, "gpu": {"min": 0, "max": 1024, "multipleOf": 1}, "memory": {"min": 1048576, "max": 9007199254740991, "unit": "bytes", "allowsZero": True}}},
+        "resources": {"names": {"pattern": "^[A-Za-z][\\w./-]{0,63}\\Z", "form": "up to 64 ASCII letters, digits, \".\", \"_\", \"-\" or \"/\""}, "min": 0, "max": 1125899906842624, "multipleOf": 1, "entries": {"cpus": {"problem": "is called cpu"}, "gpus": {"problem": "is called gpu"}, "mem": {"problem": "is called memory"}, "ram": {"problem": "is called memory"}, "cpu": {"min": 0, "max": 100000}, "gpu": {"min": 0, "max": 1024, "multipleOf": 1}, "memory": {"min": 1048576, "max": 9007199254740991, "unit": "bytes", "allowsZero": True}}},
         "constraints": {"maxItems": 16, "maxCharacters": 1000, "pattern": "^\\s*[A-Za-z0-9][\\w.:/-]* *((not )?(exists|in\\b.)|(version +)?(!=|[=<>]).)", "form": "like \"os = linux\", \"zone in (a, b)\", \"ssd exists\" or \"driver >= 1.2\"", "required": True},
         "params": {"message": "Parameter", "maxItems": 64},
         "paramValues": {"maxItems": 64},
@@ -46,6 +46,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "poll": {"message": "PollPolicy"},
         "cleanUpTimeoutMs": {"min": 0, "max": 31622400000, "unit": "ms"},
         "keep": {"message": "KeepPolicy"},
+        "description": {"maxCharacters": 1024, "pattern": "^[^\\u0000-\\u0008\\u000b\\u000c\\u000e-\\u001f\\u007f-\\u009f]*\\Z", "form": "without control characters other than tabs and line breaks"},
     },
     "ExecTask": {
         "command": {"maxCharacters": 9007199254740991},
@@ -60,7 +61,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "fetch": {"message": "RemoteFile", "maxItems": 32},
         "mounts": {"message": "Mount", "maxItems": 32},
         "outputs": {"maxItems": 32},
-        "podTemplate": {"maxCharacters": 64, "pattern": "^[A-Za-z0-9][A-Za-z0-9._-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\" or \"-\""},
+        "podTemplate": {"maxCharacters": 64, "pattern": "^[A-Za-z0-9][A-Za-z0-9._-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\" or \"-\""},
     },
     "ExecLimits": {
         "umask": {"min": 0, "max": 511},
@@ -79,7 +80,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
     "PlacementOptions": {
         "choices": {"min": 2, "max": 16, "allowsZero": True},
         "loadFactorPercent": {"min": 101, "max": 1000, "unit": "percent", "allowsZero": True},
-        "spreadLabel": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\""},
+        "spreadLabel": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\""},
     },
     "RetryPolicy": {
         "maxAttempts": {"min": 1, "max": 1000, "allowsZero": True},
@@ -95,7 +96,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "maxFailed": {"min": 0, "max": 1000000},
     },
     "Parameter": {
-        "name": {"maxCharacters": 64, "pattern": "^[A-Za-z][\\w-]*\\Z", "form": "a letter, then letters, digits, \"_\" or \"-\"", "required": True, "mustBeSet": True},
+        "name": {"maxCharacters": 64, "pattern": "^[A-Za-z][\\w-]*\\Z", "form": "ASCII: a letter, then letters, digits, \"_\" or \"-\" (put any other text in its description)", "required": True, "mustBeSet": True},
         "enum": {"maxItems": 256},
         "pattern": {"maxCharacters": 1024},
         "description": {"maxCharacters": 1024},
@@ -116,7 +117,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "maxAgeMs": {"min": 0, "max": 31622400000, "unit": "ms"},
     },
     "HandlerTask": {
-        "handler": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True, "mustBeSet": True},
+        "handler": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True, "mustBeSet": True},
         "payloadRef": {"message": "ValueRef"},
     },
     "ValueRef": {
@@ -146,7 +147,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "files": {"message": "Bundle", "maxItems": 16},
     },
     "Step": {
-        "name": {"maxCharacters": 64, "pattern": "^[A-Za-z0-9][\\w-]*\\Z", "form": "a letter or digit, then letters, digits, \"_\" or \"-\"", "required": True, "mustBeSet": True},
+        "name": {"maxCharacters": 64, "pattern": "^[A-Za-z0-9][\\w-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \"_\" or \"-\" (put any other text in its description)", "required": True, "mustBeSet": True},
         "job": {"message": "JobSpec"},
         "needs": {"maxItems": 10000, "pattern": "^(succeeded|ran|failed|finished|watched)\\Z", "form": "one of succeeded, ran, failed, finished, watched"},
         "when": {"maxCharacters": 2048},
@@ -156,7 +157,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
     "WaitTask": {
         "prompt": {"maxCharacters": 1000},
         "timeoutMs": {"min": 0, "max": 31622400000, "unit": "ms"},
-        "schedule": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\""},
+        "schedule": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\""},
         "daysBefore": {"min": 0, "max": 366},
         "throughDaysBefore": {"min": 0, "max": 366},
     },
@@ -167,7 +168,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
     "ListJobsRequest": {
         "pageSize": {"min": 1, "max": 1000, "allowsZero": True},
         "queue": {"maxCharacters": 1000},
-        "labels": {"maxItems": 64, "maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters", "names": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True}},
+        "labels": {"maxItems": 64, "maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters", "names": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True}},
         "text": {"maxCharacters": 1000},
         "schedule": {"maxCharacters": 1000},
         "worker": {"maxCharacters": 1000},
@@ -178,7 +179,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "uniqueKeys": {"maxItems": 1000, "maxCharacters": 1000},
     },
     "SetScheduleRequest": {
-        "scheduleId": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True, "mustBeSet": True},
+        "scheduleId": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\" (put any other text in its description)", "required": True, "mustBeSet": True},
         "spec": {"message": "ScheduleSpec"},
         "submitter": {"maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters"},
         "file": {"maxCharacters": 1024, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters"},
@@ -190,10 +191,11 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "timeZone": {"maxCharacters": 100},
         "everyMs": {"min": 1000, "max": 31622400000, "unit": "ms", "multipleOf": 1000},
         "lateMs": {"min": 1000, "max": 31622400000, "unit": "ms"},
-        "workdays": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True},
+        "workdays": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True},
         "params": {"message": "Parameter", "maxItems": 64},
         "webhook": {"message": "WebhookSpec"},
         "keepRuns": {"min": 0, "max": 10000},
+        "description": {"maxCharacters": 1024, "pattern": "^[^\\u0000-\\u0008\\u000b\\u000c\\u000e-\\u001f\\u007f-\\u009f]*\\Z", "form": "without control characters other than tabs and line breaks"},
     },
     "Timing": {
         "cron": {"message": "CronTiming"},
@@ -206,7 +208,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "everyMs": {"min": 1000, "max": 31622400000, "unit": "ms", "multipleOf": 1000},
     },
     "TriggerScheduleRequest": {
-        "scheduleId": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True, "mustBeSet": True},
+        "scheduleId": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True, "mustBeSet": True},
         "idempotencyKey": {"maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters"},
         "params": {"maxItems": 64},
     },

@@ -452,6 +452,7 @@ class InMemoryWorkflows(InMemoryJobs):
                 job_id=f"{job_id}.{name}",
                 reason=self._reason_of(f"{job_id}.{name}"),
                 allowed_failures=children.allowed_failures.get(name),
+                description=self._jobs[f"{job_id}.{name}"].spec.get("description") or None,
             )
             for name in children.steps
         ]

@@ -54,6 +54,7 @@ const jobNames = {
   /** The job's label `name`. */
   name: added(text, 'name'),
   limitKey: added(text, 'limitKey'),
+  description: added(text, 'description'),
 };
 
 const failedJob = record({

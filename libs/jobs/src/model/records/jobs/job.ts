@@ -1,7 +1,12 @@
 import { arraySpec, childPlace, childrenRecord } from '../workflows/workflow.js';
 import { parameter, runInputs } from '../workflows/parameter.js';
 import type { Parameter } from '../workflows/parameter.js';
-import { EXPECTED_ERRORS_LEVEL, MASKED_RESULTS_LEVEL, NESTED_WORKFLOWS_LEVEL } from '../feature-levels.js';
+import {
+  DESCRIPTIONS_LEVEL,
+  EXPECTED_ERRORS_LEVEL,
+  MASKED_RESULTS_LEVEL,
+  NESTED_WORKFLOWS_LEVEL,
+} from '../feature-levels.js';
 import { signalRecord, waitTask } from '../workflows/signal.js';
 import { placementOptions, placementPolicy, workerChoice } from '../workers/placement.js';
 import {
@@ -353,6 +358,9 @@ const alias = added(since(17, text), 'alias');
  */
 const limitKeyFrom = added(since(19, text), 'limitKeyFrom');
 
+/** Says for people what a job or a schedule is for. If present, it is not empty. */
+export const description = added(since(DESCRIPTIONS_LEVEL, text), 'description');
+
 /** A task that consists of one or more steps. Steps may depend on each other, but not in a cycle. */
 export interface WorkflowTask {
   readonly kind: 'workflow';
@@ -378,6 +386,7 @@ const innerSpec = record({
   keep,
   alias,
   limitKeyFrom,
+  description,
 });
 /** The job spec of a workflow step. It has no `onFailure`. */
 export type InnerSpec = ValueOf<typeof innerSpec>;
@@ -450,6 +459,7 @@ export const jobSpec = record({
   keep,
   alias,
   limitKeyFrom,
+  description,
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;

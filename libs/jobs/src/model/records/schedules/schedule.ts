@@ -1,4 +1,4 @@
-import { firingOrigin, jobSpec, jobState } from '../jobs/job.js';
+import { description, firingOrigin, jobSpec, jobState } from '../jobs/job.js';
 import type { JobId, JobSource } from '../jobs/job.js';
 import { parameter } from '../workflows/parameter.js';
 import type { RefusedDeliveries } from './refused-deliveries.js';
@@ -128,6 +128,7 @@ export const scheduleRules = record({
   timeZone,
   onDayOff,
   maxRuns,
+  description,
 });
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
@@ -144,6 +145,7 @@ export const scheduleSpec = record({
   timeZone,
   onDayOff,
   maxRuns,
+  description,
 });
 /** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;

@@ -58,6 +58,7 @@ export function textSurcharge(spec: JobSpec): number {
   if (limitKey !== undefined) own += extraBytes(limitKey, '');
   if (uniqueKey !== undefined) own += extraBytes(uniqueKey, '');
   if (spec.alias !== undefined) own += extraBytes(spec.alias, '');
+  if (spec.description !== undefined) own += extraBytes(spec.description, '');
   if (constraints !== undefined) own += extraBytes(constraints, '');
   if (inputs !== undefined) own += extraBytes(inputs, '');
   return (isParent(spec) ? HEAP_WEIGHT * own : own) + (onFailure === undefined ? 0 : textSurcharge(onFailure));
@@ -76,12 +77,16 @@ export function runningCharge(job: JobEntry): number {
   return REPORT_RESERVE_BYTES + 2 * payloadOf(job.spec).length + (staysOnHeap(job) ? 0 : attemptsCharge(job));
 }
 
-export function scheduleCharge(job: JobSpec, rules: Pick<ScheduleRules, 'params' | 'keepRuns'>): number {
+export function scheduleCharge(
+  job: JobSpec,
+  rules: Pick<ScheduleRules, 'params' | 'keepRuns' | 'description'>,
+): number {
   // About half of a workflow's charge is for its child jobs, which a schedule doesn't hold.
   const bytes = specCharge(job) + textSurcharge(job);
   const ofJob = isParent(job) ? Math.ceil(bytes / 2) : HEAP_WEIGHT * bytes;
   const ofRuns = JOB_ID_LENGTH * (rules.keepRuns ?? DEFAULT_KEEP_RUNS);
-  return ofJob + HEAP_WEIGHT * (SCHEDULE_BYTES + ofRuns + valueBytes(rules.params));
+  const ofDescription = valueBytes(rules.description) + extraBytes(rules.description, '');
+  return ofJob + HEAP_WEIGHT * (SCHEDULE_BYTES + ofRuns + valueBytes(rules.params) + ofDescription);
 }
 
 /** Returns the charge of bundles with this size, which are kept on the heap. */

@@ -60,10 +60,12 @@ export interface JobSpec {
   'alias'?: (string) | undefined;
   'limitKeyFrom'?: (string) | undefined;
   'limitKeyInherited'?: (boolean) | undefined;
+  'description'?: (string) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
   '_expiresAtMs'?: "expiresAtMs" | undefined;
+  '_description'?: "description" | undefined;
 }
 
 export interface JobSpec__Output {
@@ -109,8 +111,10 @@ export interface JobSpec__Output {
   'alias': (string);
   'limitKeyFrom': (string);
   'limitKeyInherited': (boolean);
+  'description'?: (string);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";
   '_expiresAtMs'?: "expiresAtMs";
+  '_description'?: "description";
 }

@@ -31,6 +31,7 @@ export interface ScheduleSpec {
   'keepRuns'?: (number) | undefined;
   'onDayOff'?: (_synod_v1_DayOffPolicy) | undefined;
   'maxRuns'?: (number) | undefined;
+  'description'?: (string) | undefined;
   '_startAtMs'?: "startAtMs" | undefined;
   '_endAtMs'?: "endAtMs" | undefined;
   '_cron'?: "cron" | undefined;
@@ -41,6 +42,7 @@ export interface ScheduleSpec {
   '_workdays'?: "workdays" | undefined;
   '_keepRuns'?: "keepRuns" | undefined;
   '_maxRuns'?: "maxRuns" | undefined;
+  '_description'?: "description" | undefined;
 }
 
 export interface ScheduleSpec__Output {
@@ -64,6 +66,7 @@ export interface ScheduleSpec__Output {
   'keepRuns'?: (number);
   'onDayOff': (_synod_v1_DayOffPolicy__Output);
   'maxRuns'?: (number);
+  'description'?: (string);
   '_startAtMs'?: "startAtMs";
   '_endAtMs'?: "endAtMs";
   '_cron'?: "cron";
@@ -74,4 +77,5 @@ export interface ScheduleSpec__Output {
   '_workdays'?: "workdays";
   '_keepRuns'?: "keepRuns";
   '_maxRuns'?: "maxRuns";
+  '_description'?: "description";
 }

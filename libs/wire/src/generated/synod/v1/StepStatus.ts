@@ -20,10 +20,12 @@ export interface StepStatus {
   'awaitedRun'?: (_synod_v1_AwaitedRun | null) | undefined;
   'awaitedSignalName'?: (string) | undefined;
   'markedSucceeded'?: (boolean) | undefined;
+  'description'?: (string) | undefined;
   '_always'?: "always" | undefined;
   '_allowedFailures'?: "allowedFailures" | undefined;
   '_awaitedSignalName'?: "awaitedSignalName" | undefined;
   '_markedSucceeded'?: "markedSucceeded" | undefined;
+  '_description'?: "description" | undefined;
 }
 
 export interface StepStatus__Output {
@@ -41,8 +43,10 @@ export interface StepStatus__Output {
   'awaitedRun': (_synod_v1_AwaitedRun__Output | null);
   'awaitedSignalName'?: (string);
   'markedSucceeded'?: (boolean);
+  'description'?: (string);
   '_always'?: "always";
   '_allowedFailures'?: "allowedFailures";
   '_awaitedSignalName'?: "awaitedSignalName";
   '_markedSucceeded'?: "markedSucceeded";
+  '_description'?: "description";
 }
