@@ -297,6 +297,8 @@ export function retryPolicy(retry: Partial<RetryPolicy>): RetryPolicy | undefine
 /** Pairs each job field with the name of its flag: `timeout` for `startToCloseTimeoutMs`, `label` for `labels`. */
 const FLAG_OF = messageShape('JobSpec')
   .fields.filter(({ kind, name }) => kind !== 'message' || name === 'onFailure' || name === 'keep')
+  // `--description` describes a schedule, and not its job.
+  .filter(({ name }) => name !== 'description')
   .map(({ name, isMap }) => [name, isMap ? plainName(name).replace(/s$/, '') : plainName(name)] as const);
 
 /** Converts the flags to job options, which are everything in a job except its task. */

@@ -43,7 +43,7 @@ export function ScheduleTable({ schedules }: { schedules: readonly Schedule[] })
     <Field
       label="Find a schedule"
       type="search"
-      placeholder="Name, description or command"
+      placeholder="Name or command"
       value={text}
       set={(typed) => setView({ text: typed, offset: 0 })}
     />

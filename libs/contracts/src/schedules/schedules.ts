@@ -57,9 +57,10 @@ import { fitsReply, withoutSteps } from '../jobs/reply-sizes.js';
 import {
   DESCRIPTION_RULE,
   IDEMPOTENCY_KEY_RULE,
-  NEW_SCHEDULE_ID_RULE,
+  QUALIFIED_NAME_FORM,
   REASON_RULE,
   SCHEDULE_ID_RULE,
+  USE_DESCRIPTION,
 } from '../validation/rules.js';
 import { shown, Violations } from '../validation/violations.js';
 import { readWebhook } from './webhook.js';
@@ -74,6 +75,7 @@ import { refuseAliases } from '../specs/aliases.js';
 const readCatchUp = enumValue(enumCodec(ENUM_NAMES.CatchUpPolicy), 'latest');
 const readOverlap = enumValue(overlapPolicies, undefined);
 
+const ID_RULE = { ...SCHEDULE_ID_RULE, form: `${QUALIFIED_NAME_FORM} ${USE_DESCRIPTION}` };
 const DAY_MS = 86_400_000;
 const PREVIEW_DEFAULT = 10;
 const PREVIEW_MAX = 1_000;
@@ -91,7 +93,7 @@ export interface SetScheduleQuery {
 
 export function setScheduleFromWire(request: WireSetScheduleRequest): SetScheduleQuery {
   const violations = new Violations();
-  const scheduleId = violations.text('', 'schedule_id', request.scheduleId, NEW_SCHEDULE_ID_RULE);
+  const scheduleId = readId(violations, request.scheduleId);
   const wire = request.spec;
   if (wire === null) violations.add('', 'spec', 'is missing: say when to run what');
   const spec = wire === null ? undefined : readSpec(wire, violations);
@@ -462,7 +464,7 @@ function givenTiming(timing: TimingFields): GivenTiming {
 }
 
 function readId(violations: Violations, value: string): string {
-  return violations.text('', 'schedule_id', value, SCHEDULE_ID_RULE);
+  return violations.text('', 'schedule_id', value, ID_RULE);
 }
 
 function readRevision(violations: Violations, value: string | undefined): { readonly ifRevision?: number } {

@@ -45,10 +45,6 @@ export const POD_TEMPLATE_RULE: TextRule = QUEUE_RULE;
 export const HANDLER_RULE: TextRule = { ...qualifiedName(HANDLER_NAME_MAX_CHARACTERS), quotesText: true };
 export const NODE_ID_RULE: TextRule = qualifiedName(NODE_ID_MAX_CHARACTERS);
 export const SCHEDULE_ID_RULE: TextRule = qualifiedName(NODE_ID_MAX_CHARACTERS);
-export const NEW_SCHEDULE_ID_RULE: TextRule = {
-  ...SCHEDULE_ID_RULE,
-  form: `${QUALIFIED_NAME_FORM} ${USE_DESCRIPTION}`,
-};
 export const JOB_ID_RULE: TextRule = {
   maxCharacters: JOB_ID_MAX_CHARACTERS,
   pattern: QUALIFIED_NAME,

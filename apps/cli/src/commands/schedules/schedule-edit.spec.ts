@@ -58,6 +58,7 @@ const RICH = [
 it('a description is set by a flag, kept by other edits, listed, shown and unset', async () => {
   await run('create', 'x', ...NIGHTLY, '--description', 'Nightly sales', '--', 'tar');
   await run('edit', 'x', '--retries', '2');
+  expect([specOf()?.description, specOf()?.job?.description]).toEqual(['Nightly sales', undefined]);
   await run('list');
   expect(io.stdout.text).toMatch(/DESCRIPTION\n.* Nightly sales\n/);
   await run('show', 'x');

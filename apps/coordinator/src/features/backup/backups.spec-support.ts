@@ -11,11 +11,14 @@ export interface BackupParts {
   readonly historyBlocks: readonly Uint8Array[];
 }
 
-/** The parts of a backup of three waiting jobs and two finished ones. `change` may damage the records of the state. */
+/**
+ * The parts of a backup of `state`, with three more waiting jobs and two finished ones. `change` may damage the records of
+ * the state.
+ */
 export function backupParts(
   change: (records: readonly CheckpointRecord[]) => readonly CheckpointRecord[] = (records) => records,
+  state = new TestState(),
 ): BackupParts {
-  const state = new TestState();
   state.submit(3, { queue: 'reports' });
   const { machine } = state;
   const records = Array.from(machine.records(), encodeStateRecord);

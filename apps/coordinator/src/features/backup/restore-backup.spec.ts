@@ -10,7 +10,7 @@ import { closeDurable } from '../../kernel/storage/data-directory.js';
 import type { Durable } from '../../kernel/storage/data-directory.js';
 import { openMember } from '../../open-member.js';
 import type { OpenMemberOptions } from '../../open-member.js';
-import { quiet } from '../../testing/basics.spec-support.js';
+import { aSpec, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { backupFile, backupParts, replacing } from './backups.spec-support.js';
 
 const RELEASED_BACKUP = join(__dirname, '../../../testdata/level-12.backup');
@@ -60,6 +60,19 @@ describe('restoring a backup', () => {
     expect(loaded?.hold).toBeDefined();
     const { waiting = 0, ready = 0, assigned = 0, running = 0 } = loaded?.counts() ?? {};
     expect(waiting + ready + assigned + running).toBe(3);
+  });
+
+  it('a backup keeps the descriptions of a schedule and of its job', async () => {
+    const state = new TestState();
+    const job = aSpec({ description: '加载' });
+    const rules = { timing: 'onRequest', overlap: 'skip', catchUp: 'latest', catchUpWindowMs: 0, jitterMs: 0 } as const;
+    const spec = { ...rules, job, description: '每晚汇总\n' };
+    state.apply({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
+    state.apply({ type: 'setSchedule', scheduleId: 'sales', spec, paused: false });
+    const { checkpoint, log } = await restore(backupFile(backupParts(undefined, state)));
+    const modules = { ...restoreModules(systemClock, MAX_FEATURE_LEVEL), logger: quiet };
+    const loaded = await loadCheckpoint(checkpoint, log.identity.base ?? 0, modules);
+    expect(loaded?.schedule('sales')?.spec).toEqual(spec);
   });
 
   it.each([

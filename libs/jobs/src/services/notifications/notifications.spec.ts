@@ -103,16 +103,17 @@ describe("an alert's names", () => {
   } as const;
   const failedJob = () => outbox()[0]?.incident.facts.job;
 
-  function failNamed(): string {
+  function failNamed(spec: Partial<JobSpec> = NAMED): string {
     driver.open(aWorker('w2', { handlers: ['bullmq:mail'] }));
-    const jobId = driver.submitOne(NAMED);
+    const jobId = driver.submitOne(spec);
     driver.finish('w2', driver.assign(jobId, 'w2'), anEnd('failed'));
     return jobId;
   }
 
-  it('are the handler, the name and the limit key, of which a deletion leaves only the handler', () => {
-    const jobId = failNamed();
+  it('are the handler, the name, the limit key and the description, of which a deletion leaves only the handler', () => {
+    const jobId = failNamed({ ...NAMED, description: 'Greets acme' });
     expect(failedJob()).toMatchObject({ handler: 'bullmq:mail', name: 'welcome', limitKey: 'acme' });
+    expect(failedJob()?.description).toBe('Greets acme');
     const facts = { revision: driver.job(jobId).revision, queues: [], childCount: 0, ancestorIds: [], related: [] };
     expect(driver.command({ type: 'deleteJob', jobId, scheduleId: '', ...facts })).toMatchObject({
       type: 'jobDeleted',

@@ -139,6 +139,7 @@ function someScheduleSpec(situation: Situation): ScheduleSpec {
     ...(uses(situation, 10, view.workdaySet(workdays) === undefined ? 0.05 : 0.5) && { workdays }),
     ...(uses(situation, 10, 0.3) && { params: PARAMETERS }),
     ...(uses(situation, 13, 0.5) && { keepRuns: dice.integer(0, 3) }),
+    ...(view.featureLevel >= 19 && catchUp === 'all' && { description: '每晚汇总' }),
     ...(view.featureLevel >= 17 && catchUp === 'window' && { maxRuns: 3 }),
     ...(view.featureLevel >= 13 && catchUp === 'latest' && { onDayOff: 'next' }),
     ...(view.featureLevel >= 13 && catchUp === 'none' && { timeZone: 'Asia/Tokyo' }),

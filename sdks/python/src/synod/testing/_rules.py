@@ -208,7 +208,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "everyMs": {"min": 1000, "max": 31622400000, "unit": "ms", "multipleOf": 1000},
     },
     "TriggerScheduleRequest": {
-        "scheduleId": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True, "mustBeSet": True},
+        "scheduleId": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "ASCII: a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\" (put any other text in its description)", "required": True, "mustBeSet": True},
         "idempotencyKey": {"maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters"},
         "params": {"maxItems": 64},
     },
