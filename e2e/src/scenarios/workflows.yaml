@@ -89,7 +89,7 @@
   actions:
     - submit:
         description: 每晚汇总
-        workflow: { steps: [{ name: load, job: { script: [], description: 加载 } }] }
+        workflow: { steps: [{ name: load, description: 加载, job: { script: [] } }] }
       as: flow
     - { wait: $flow, expect: { spec: { description: 每晚汇总 }, parts: { steps: [{ description: 加载 }] } } }
     - { get: $flow.load, expect: { spec: { description: 加载 } } }

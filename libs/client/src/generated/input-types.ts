@@ -1198,7 +1198,7 @@ export interface StatusRange {
 
 /** One step of a workflow. */
 export interface StepSpec {
-  /** The step's name: up to 64 ASCII letters, digits, "_" and "-". Its job can have a description in any language. */
+  /** The step's name: up to 64 ASCII letters, digits, "_" and "-". */
   readonly name: string;
   /**
    * The job that the step runs. It must not have `onFailure`. It may be a workflow, which may contain one more
@@ -1235,6 +1235,11 @@ export interface StepSpec {
    * `array` or `broadcast`, this applies to each item, up to the array's `maxFailed`.
    */
   readonly allowFailure?: boolean;
+  /**
+   * What the step is for, in any language. It becomes the description of the step's job, so responses show it
+   * there.
+   */
+  readonly description?: string;
 }
 
 /** The settings of a new access token. */

@@ -23,10 +23,11 @@ it("the builder sends a step's limitKeyFrom", () => {
   expect(specToWire(flow.job()).workflow?.steps?.[0]?.job?.limitKeyFrom).toBe('item.id');
 });
 
-it("a step's description becomes that of its job", () => {
+it('the builder sends the descriptions of a step and of a nested workflow', () => {
   const inner = workflow({ description: 'One region' }).step('a', job);
   const flow = workflow().step('a', job, { description: '加载' }).step('b', inner);
-  expect(specToWire(flow.job()).workflow?.steps?.map((step) => step.job?.description)).toEqual(['加载', 'One region']);
+  const steps = [{ description: '加载' }, { job: { description: 'One region' } }];
+  expect(specToWire(flow.job()).workflow).toMatchObject({ steps });
 });
 
 it('items keep their digits', () => {

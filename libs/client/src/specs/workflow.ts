@@ -127,7 +127,7 @@ type NestedJob<Inner, Options> = {
 /** The options of a workflow as a whole, and the environment that the commands of its steps inherit. */
 export interface WorkflowOptions extends JobOptions, Omit<WorkflowTaskSpec, 'steps' | 'paramPaths' | 'result'> {}
 
-const STEP_OPTION_NAMES = [...fieldNamesOf('Step'), 'description', 'ignore', 'with', 'result', 'maxRunning'];
+const STEP_OPTION_NAMES = [...fieldNamesOf('Step'), 'ignore', 'with', 'result', 'maxRunning'];
 
 /** An immutable workflow builder. Each call to `step` returns a new builder. */
 export class Workflow<Results = object> {
@@ -275,8 +275,7 @@ interface PlainOptions {
   readonly ignore?: readonly IgnoredKey[];
 }
 
-function stepOf(name: string, spec: JobSpec, { description, needs, forEach, ...rest }: PlainOptions): BuiltStep {
-  const job = description === undefined ? spec : { ...spec, description };
+function stepOf(name: string, job: JobSpec, { needs, forEach, ...rest }: PlainOptions): BuiltStep {
   const listedEnd: NeededEnd = rest.always ? 'finished' : 'succeeded';
   const ends = Array.isArray(needs)
     ? Object.fromEntries(needs.map((step: string) => [step, listedEnd]))

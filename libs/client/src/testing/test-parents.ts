@@ -133,7 +133,12 @@ export function partsOf(parent: TestJob): WirePartsInput {
 
 function stepSpec(workflow: WireJobSpec, step: WireStep): WireJobSpec {
   const job = step.job as WireJobSpec;
-  return { ...job, priority: job.priority || workflow.priority, labels: { ...workflow.labels, ...job.labels } };
+  return {
+    ...job,
+    ...(step.description && { description: step.description }),
+    priority: job.priority || workflow.priority,
+    labels: { ...workflow.labels, ...job.labels },
+  };
 }
 
 function taskSpec(array: WireJobSpec): WireJobSpec {

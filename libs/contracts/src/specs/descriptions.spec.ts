@@ -22,6 +22,11 @@ it('a description in any language reads back unchanged', () => {
   expect(jobSpecToWire(readStep(TEXT)).workflow?.steps?.[0]?.job?.description).toBe(TEXT);
 });
 
+it("a description beside a step's name becomes that of its job", () => {
+  const steps = [{ name: 'a', description: TEXT, job: { exec, description: 'replaced' } }];
+  expect(readJob({ workflow: { steps } })).toEqual(readStep(TEXT));
+});
+
 it('an empty description is not stored', () => {
   expect(readSchedule('')).not.toHaveProperty('description');
   expect(readJob({ exec, description: '' })).not.toHaveProperty('description');

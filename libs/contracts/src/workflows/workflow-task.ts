@@ -139,7 +139,8 @@ function* readSteps(wire: WireJobSpec, readJob: StepJobReader, copied: CopiedByt
   const names = new Set(wires.map(({ name }) => name));
   const stepWork = 1 + Object.keys(wire.workflow?.env ?? {}).length / VARIABLES_PER_STEP;
   for (const [index, wireStep] of wires.entries()) {
-    const job = wireStep.job && inherit(wireStep.job);
+    const { job: own, description } = wireStep;
+    const job = own && inherit(description ? { ...own, description } : own);
     if (job?.workflow) readAhead.set(job, yield* readSteps(job, readJob, copied));
     const step = readStep(wireStep, job, `steps[${index}]`, violations, readJob, names);
     if (step !== undefined) steps.push(step);

@@ -1084,6 +1084,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "SsoUsers.SSO_USERS_UNSPECIFIED",
   "Step.allowFailure",
   "Step.always",
+  "Step.description",
   "StepHistory.name",
   "StepHistory.states",
   "StepOutcome.beforeStart",

@@ -1187,6 +1187,7 @@ export interface ReadStep {
   readonly items?: readonly (string)[];
   readonly always?: boolean;
   readonly allowFailure?: boolean;
+  readonly description?: string;
 }
 
 export function readStep(wire: WireStep): ReadStep {
@@ -1197,6 +1198,7 @@ export function readStep(wire: WireStep): ReadStep {
   if (wire.items.length > 0) read.items = wire.items;
   if (wire.always) read.always = wire.always;
   if (wire.allowFailure) read.allowFailure = wire.allowFailure;
+  if (wire.description !== undefined) read.description = wire.description;
   return read;
 }
 
@@ -3872,6 +3874,7 @@ export interface GivenStep {
   readonly items?: readonly (string)[] | undefined;
   readonly always?: boolean | undefined;
   readonly allowFailure?: boolean | undefined;
+  readonly description?: string | undefined;
 }
 
 export function writeStep(given: GivenStep): WireStepInput {
@@ -3884,6 +3887,7 @@ export function writeStep(given: GivenStep): WireStepInput {
     items: given.items,
     always: given.always,
     allowFailure: given.allowFailure,
+    description: given.description,
   };
 }
 

@@ -2471,6 +2471,13 @@ const schema: unknown = {
               }
             },
             "Step": {
+              "oneofs": {
+                "_description": {
+                  "oneof": [
+                    "description"
+                  ]
+                }
+              },
               "fields": {
                 "name": {
                   "type": "string",
@@ -2505,6 +2512,13 @@ const schema: unknown = {
                 "allowFailure": {
                   "type": "bool",
                   "id": 8
+                },
+                "description": {
+                  "type": "string",
+                  "id": 570,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

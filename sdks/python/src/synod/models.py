@@ -686,8 +686,7 @@ class Step(TypedDict, total=False):
     """One step of a workflow."""
 
     name: str
-    """The step's name: up to 64 ASCII letters, digits, "_" and "-". Its job can have a description in any
-    language."""
+    """The step's name: up to 64 ASCII letters, digits, "_" and "-"."""
     job: JobSpec | HasSpec
     """The job that the step runs. It must not have on_failure. It may be a workflow, which may contain one
     more level. If such a step has items, 32 of them run at once unless its `array` sets max_running."""
@@ -711,6 +710,9 @@ class Step(TypedDict, total=False):
     allow_failure: bool
     """If true, the workflow goes on and can succeed although this step fails. In a step with for_each,
     `items`, `array` or `broadcast`, this applies to each item, up to the array's max_failed."""
+    description: str
+    """What the step is for, in any language. It becomes the description of the step's job, so responses
+    show it there."""
 
 
 class WaitTask(TypedDict, total=False):

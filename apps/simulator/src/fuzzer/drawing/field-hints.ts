@@ -135,6 +135,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'JobSpec.uniqueKey': { values: KEYS },
   'JobSpec.alias': { values: ALIASES },
   'JobSpec.description': { values: DESCRIPTIONS },
+  'Step.description': { values: DESCRIPTIONS },
   'JobSpec.cleanUpTimeoutMs': { chance: ({ dice }) => dice.habit('clean-ups', [0, 0.2, 0.6]) },
   'JobSpec.keep': { chance: (place) => (isOnFailure(place) ? 0.4 : place.dice.habit('keep policies', [0.05, 0.3])) },
   'KeepPolicy.succeeded': { chance: 0.6 },

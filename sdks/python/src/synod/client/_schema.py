@@ -186,6 +186,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "items": Field("items", "string", is_list=True),
         "always": Field("always", "bool"),
         "allow_failure": Field("allowFailure", "bool"),
+        "description": Field("description", "string", has_presence=True),
     },
     "WaitTask": {
         "prompt": Field("prompt", "string"),

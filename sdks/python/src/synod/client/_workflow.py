@@ -41,7 +41,6 @@ class Workflow:
     def __init__(self, **options: Unpack[WorkflowOptions]) -> None:
         self._options = snapshot(options)
         self._steps: dict[str, Step] = {}
-        self._descriptions: dict[str, str] = {}
         self._ignored: dict[str, Collection[IgnoredKey]] = {}
         self._without_needs: set[str] = set()
 
@@ -98,6 +97,8 @@ class Workflow:
         else:
             names = [needs] if isinstance(needs, str) else needs or ()
             step["needs"] = dict.fromkeys(names, "finished" if always else "succeeded")
+        if description is not None:
+            step["description"] = description
         if when is not None:
             step["when"] = when
         if always:
@@ -111,8 +112,6 @@ class Workflow:
             if not step["items"]:
                 raise InvalidArgumentError.for_field("for_each", f"is empty: leave the step {name!r} out")
         self._steps[name] = step
-        if description is not None:
-            self._descriptions[name] = description
         self._ignored[name] = snapshot(ignore)
         if needs is None:
             self._without_needs.add(name)
@@ -152,13 +151,6 @@ class Workflow:
             step["job"] = step["job"].spec
         return step
 
-    def _with_description(self, name: str) -> Step:
-        step = self._steps[name]
-        if name not in self._descriptions:
-            return step
-        job = cast(JobSpec, getattr(step["job"], "spec", step["job"]))
-        return {**step, "job": {**job, "description": self._descriptions[name]}}
-
     def has_items(self, name: str) -> bool:
         """Whether the step has `for_each`."""
         return "for_each" in self._steps[name] or "items" in self._steps[name]
@@ -177,7 +169,7 @@ class Workflow:
         """The workflow as a job spec. It raises for a step that would certainly lose work, or do it wrongly."""
         given = {name: self._as_given(name) for name in self._steps}
         refuse_mistakes(given, self._ignored, self._options.get("on_failure"))
-        task: dict[str, Any] = {"steps": [self._with_description(name) for name in self._steps]}
+        task: dict[str, Any] = {"steps": list(self._steps.values())}
         spec: dict[str, Any] = {"workflow": task}
         for name, value in self._options.items():
             owner = task if name in WorkflowTask.__annotations__ else spec

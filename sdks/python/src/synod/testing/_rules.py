@@ -153,6 +153,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "when": {"maxCharacters": 2048},
         "forEach": {"maxCharacters": 256, "pattern": "^[\\w-]+(?:\\.[\\w-]+){0,16}\\Z", "form": "the name of a result, such as \"extract.files\""},
         "items": {"maxItems": 10000, "maxCharacters": 65536},
+        "description": {"maxCharacters": 1024, "pattern": "^[^\\u0000-\\u0008\\u000b\\u000c\\u000e-\\u001f\\u007f-\\u009f]*\\Z", "form": "without control characters other than tabs and line breaks"},
     },
     "WaitTask": {
         "prompt": {"maxCharacters": 1000},

@@ -505,6 +505,8 @@ def _root_of(job_id: str) -> str:
 
 def _spec_of_step(workflow: JobSpec, step: Step) -> JobSpec:
     job = steps.job_of(step)
+    if description := step.get("description"):
+        job = {**job, "description": description}
     inherited = {name: workflow.get(name) for name in ("queue", "priority", "params", "param_values")}
     labels = {**workflow.get("labels", {}), **job.get("labels", {})}
     return with_key_from_parameter(stored_spec(cast(JobSpec, {**inherited, **job, "labels": labels})))

@@ -11,6 +11,8 @@ export interface Step {
   'items'?: readonly (string)[] | undefined;
   'always'?: (boolean) | undefined;
   'allowFailure'?: (boolean) | undefined;
+  'description'?: (string) | undefined;
+  '_description'?: "description" | undefined;
 }
 
 export interface Step__Output {
@@ -22,4 +24,6 @@ export interface Step__Output {
   'items': (string)[];
   'always': (boolean);
   'allowFailure': (boolean);
+  'description'?: (string);
+  '_description'?: "description";
 }

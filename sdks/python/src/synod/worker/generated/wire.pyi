@@ -658,7 +658,8 @@ class Step(Message):
     items: Sequence[str]
     always: bool
     allow_failure: bool
-    def __init__(self, *, name: str | None = ..., job: JobSpec | None = ..., needs: Mapping[str, str] | None = ..., when: str | None = ..., for_each: str | None = ..., items: Sequence[str] | None = ..., always: bool | None = ..., allow_failure: bool | None = ...) -> None: ...
+    description: str
+    def __init__(self, *, name: str | None = ..., job: JobSpec | None = ..., needs: Mapping[str, str] | None = ..., when: str | None = ..., for_each: str | None = ..., items: Sequence[str] | None = ..., always: bool | None = ..., allow_failure: bool | None = ..., description: str | None = ...) -> None: ...
 
 class StepOutcome(Message):
     duration_ms: int
