@@ -28,6 +28,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
   addSecretFlags(command, session.io.env);
   withExamples(command, [
     ['synod schedule edit backup --cron "30 4 * * *"', 'change the time and keep the time zone'],
+    ['synod schedule edit backup --description "Copies the shop"', 'say what it is for, in any language'],
     ['synod schedule edit backup --retries 3 --unset timeout', 'retry three times, and remove the timeout'],
   ]);
   command.action(
