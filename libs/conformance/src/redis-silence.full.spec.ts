@@ -40,6 +40,20 @@ async function startClusterNodes(): Promise<readonly [RealServer, RealServer]> {
   return [first, second];
 }
 
+/** Starts a Cluster in which the node `own` has only the slot of the store's keys. */
+async function startTwoShards() {
+  const [own, other] = await startClusterNodes();
+  const slot = Number((await own.ask('CLUSTER KEYSLOT silence')).slice(1));
+  await own.ask(`CLUSTER ADDSLOTS ${String(slot)}`);
+  await other.ask(`CLUSTER ADDSLOTSRANGE 0 ${String(slot - 1)} ${String(slot + 1)} 16383`);
+  for (const node of [own, other]) await untilAnswers(node, 'CLUSTER INFO', 'cluster_state:ok');
+  return { own, other, slot: String(slot) };
+}
+
+async function idOf(node: RealServer): Promise<string> {
+  return (await node.ask('CLUSTER MYID')).split('\r\n')[1] ?? '';
+}
+
 function open(port: number, query = ''): FedTaskStore {
   const url = `redis://127.0.0.1:${String(port)}${query}`;
   const limits = { keptForMs: 3_600_000, maxRecordBytes: 64 * MIB };
@@ -102,11 +116,24 @@ describeWithRedis('a task store in Redis', () => {
     expect(await replica.ask('KEYS *:job:*')).toContain('after');
   });
 
+  test.concurrent('leaves a master that still answers when the Sentinels name another one', async () => {
+    const [former, current] = await Promise.all([startRedis(), startRedis()]);
+    const sentinel = await start(sentinelKind(former.port, HANG_LIMIT_MS));
+    const store = open(sentinel.port, '?sentinel=main');
+    await eventually(() => store.position());
+
+    await sentinel.ask('SENTINEL REMOVE main');
+    await sentinel.ask(`SENTINEL MONITOR main 127.0.0.1 ${String(current.port)} 1`);
+    await eventually(async () => {
+      await store.putRecords([aRecord('after')]);
+      expect(await current.ask('KEYS *:job:*')).toContain('after');
+    });
+  });
+
   test.concurrent('follows a Cluster when the master goes silent, though the URL names only that node', async () => {
     const [master, replica] = await startClusterNodes();
     await master.ask('CLUSTER ADDSLOTSRANGE 0 16383');
-    const [, masterId] = (await master.ask('CLUSTER MYID')).split('\r\n');
-    await untilAnswers(replica, `CLUSTER REPLICATE ${String(masterId)}`, 'OK');
+    await untilAnswers(replica, `CLUSTER REPLICATE ${await idOf(master)}`, 'OK');
     await untilAnswers(replica, 'INFO replication', 'master_link_status:up');
     // A replica is listed once it has received a write.
     await untilAnswers(master, 'SET any 1', 'OK');
@@ -122,13 +149,28 @@ describeWithRedis('a task store in Redis', () => {
     expect(await replica.ask('KEYS *:job:*')).toContain('after');
   });
 
+  test.concurrent('writes nothing while a Cluster moves its keys, and goes on at the new node', async () => {
+    const { own, other, slot } = await startTwoShards();
+    const store = open(own.port, '?cluster=yes');
+    await eventually(() => store.feed([aRecord('before')], '', '1.0'));
+    const move = async (...keys: readonly string[]) => {
+      const names = keys.map((key) => `synod:{silence}:${key}`).join(' ');
+      expect(await own.ask(`MIGRATE 127.0.0.1 ${String(other.port)} "" 0 60000 KEYS ${names}`)).toContain('OK');
+    };
+
+    await other.ask(`CLUSTER SETSLOT ${slot} IMPORTING ${await idOf(own)}`);
+    await own.ask(`CLUSTER SETSLOT ${slot} MIGRATING ${await idOf(other)}`);
+    await move('position');
+    await eventually(() => expect(store.feed([aRecord('later')], '1.0', '2.0')).rejects.toThrow("moving Synod's keys"));
+    await move('jobs', 'finished', 'job:before');
+    for (const node of [other, own]) await node.ask(`CLUSTER SETSLOT ${slot} NODE ${await idOf(other)}`);
+    await eventually(() => store.feed([aRecord('later')], '1.0', '2.0'));
+    expect(await store.listRecords({ limit: 10 })).toMatchObject([{ jobId: 'later' }, { jobId: 'before' }]);
+  });
+
   test.concurrent('reads evictions from the node of a Cluster that has its keys', async () => {
-    const [own, other] = await startClusterNodes();
-    const slot = Number((await own.ask('CLUSTER KEYSLOT silence')).slice(1));
-    await own.ask(`CLUSTER ADDSLOTS ${String(slot)}`);
-    await other.ask(`CLUSTER ADDSLOTSRANGE 0 ${String(slot - 1)} ${String(slot + 1)} 16383`);
+    const { own, other } = await startTwoShards();
     await own.ask('CONFIG SET maxmemory-policy volatile-ttl');
-    for (const node of [own, other]) await untilAnswers(node, 'CLUSTER INFO', 'cluster_state:ok');
     const store = open(other.port, '?cluster=yes');
     await eventually(() => store.position());
     const answers = await Promise.all(Array.from({ length: 20 }, () => store.evictions()));
@@ -143,6 +185,12 @@ describeWithRedis('a task store in Redis', () => {
     await expect(store.putRecords([aRecord('large', 32 * MIB)])).rejects.toThrow('no answer within');
     server.thaw();
     await eventually(async () => expect(await store.position()).toBe(''));
+  });
+
+  test.concurrent('learns to wait for a link that is too slow for its first assumption', async () => {
+    const store = open(await slowLinkTo(await startRedis(), 100_000, MIB));
+    await eventually(() => store.putRecords([aRecord('medium', 500_000)]));
+    expect((await store.stats()).records).toBe(1);
   });
 
   test.concurrent('writes and reads a record of 64 MiB on a link that takes longer than any timeout', async () => {

@@ -31,6 +31,8 @@ interface OciIndex {
   readonly manifests?: readonly { readonly digest?: string; readonly platform?: { readonly os?: string } }[];
 }
 
+/** An index lists attestations beside its images, with this operating system. */
+const ATTESTATION_OS = 'unknown';
 const OCI_INDEX = { manifests: [{ digest: 'string', platform: { os: 'string' } }] };
 const OCI_CONFIG = { config: { Entrypoint: ['string'], Cmd: ['string'], WorkingDir: 'string' } };
 export const IMAGE_READ_TIMEOUT_MS = 60_000;
@@ -103,7 +105,10 @@ export class ImageConfigs {
 }
 
 function configIn(output: string, reader: ImageReader, architecture: string): ImageResult {
-  const configs = reader.configsIn(parseWithoutNulls(output)).filter(isOciConfig);
+  const configs = reader
+    .configsIn(parseWithoutNulls(output))
+    .filter(isOciConfig)
+    .filter(({ os }) => os !== ATTESTATION_OS);
   if (configs.length === 0) return { cause: `${reader.name} printed no configuration of an image` };
   // A node pulls an image that has only one platform, whatever the node's own architecture is.
   const chosen = configs.find((it) => it.os === 'linux' && (configs.length === 1 || it.architecture === architecture));
@@ -112,11 +117,11 @@ function configIn(output: string, reader: ImageReader, architecture: string): Im
   return { platform: platformOf(chosen), entrypoint: Entrypoint, cmd: Cmd, workingDir: WorkingDir };
 }
 
-/** Returns the digest of an index's only image. Attestations are listed with the platform `unknown`, and don't count. */
+/** Returns the digest of an index's only image. */
 function onlyImageIn(index: unknown): string | undefined {
   if (!isFields(index) || typeErrors(index, OCI_INDEX, '').length > 0) return undefined;
   const { manifests = [] } = index as OciIndex;
-  const images = manifests.filter(({ platform }) => platform?.os !== 'unknown');
+  const images = manifests.filter(({ platform }) => platform?.os !== ATTESTATION_OS);
   return images.length === 1 ? images[0]?.digest : undefined;
 }
 

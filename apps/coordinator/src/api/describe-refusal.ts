@@ -1,5 +1,7 @@
 import type { NodeId } from '@synod/consensus';
 import { describeError, RequestRefusedError } from '@synod/contracts';
+import { apiError } from '@synod/rpc';
+import { TaskStoreError } from '@synod/task-store';
 import type { StatusDescription } from '@synod/wire';
 import type { Kernel } from '../kernel/kernel.js';
 import { whyLevelTooLow } from '../kernel/leadership/level-gate.js';
@@ -34,6 +36,7 @@ export type DescribeError = (error: unknown) => StatusDescription | undefined;
 
 export function errorDescriber(kernel: Kernel): DescribeError {
   return (error) => {
+    if (error instanceof TaskStoreError && error.facts.code === 'unavailable') return describeStoreOutage(error);
     const status = describeRefusal(error, () => ({
       nodeId: kernel.identity.nodeId,
       leader: kernel.leadership.leader,
@@ -43,6 +46,11 @@ export function errorDescriber(kernel: Kernel): DescribeError {
     }));
     return status && explainUnknownJob(kernel, status);
   };
+}
+
+function describeStoreOutage({ message }: TaskStoreError): StatusDescription {
+  const advice = 'Try again when synod cluster status shows that it is back.';
+  return apiError('TASK_STORE_UNAVAILABLE', `The task store can't be used now (${message}). ${advice}`).facts;
 }
 
 /** The reason codes of the errors that may be mere symptoms of the cluster having no leader. */

@@ -34,7 +34,8 @@ export function notKeptOf(history: Horizons, selection: Selection, call: CallCon
   if (latest === undefined || latest.completeFromMs <= sinceMs) return undefined;
   const { completeFromMs, setting, queue: cause = queue } = latest;
   const reason = reasonOf(setting, cause !== '' && maySee(call, cause) ? cause : undefined);
-  return { beforeMs: completeFromMs, setting, reason };
+  const outage = latest.isStoreUnreachable ? ", and the task store, which may have them, can't be read now" : '';
+  return { beforeMs: completeFromMs, setting, reason: reason + outage };
 }
 
 /** Returns `notKept` if a page of jobs, newest first, reaches back to the time from which jobs are missing. */

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { HostAndPort } from '@synod/base';
 import { Cluster, Redis } from 'ioredis';
-import type { ClusterOptions, RedisOptions } from 'ioredis';
+import type { RedisOptions } from 'ioredis';
 import type { RedisAddress } from './redis-address.js';
 import { CONNECT_TIMEOUT_MS, connectorOptions } from './redis-connector.js';
 import { CLUSTER_NOT_READY } from './redis-errors.js';
@@ -18,6 +18,8 @@ export interface ClientListener {
   /** Receives each socket to a data node, before it has connected. */
   readonly onSocket: (socket: Socket) => void;
   readonly onError: (error: Error) => void;
+  /** Called with the master that the Sentinels have named. */
+  readonly onMaster: (master: HostAndPort, sentinels: Sentinels) => void;
 }
 
 /**
@@ -39,26 +41,31 @@ export class RedisClients {
   }
 
   /** Creates a client, which connects at once. It never reconnects: it emits `end` when its connection is lost. */
-  create({ onSocket, onError }: ClientListener): Redis | Cluster {
+  create({ onSocket, onError, onMaster }: ClientListener): Redis | Cluster {
     const { tls, sentinels } = this;
     const { nodes, isCluster, username, password, database } = this.address;
-    const findMaster = sentinels && (() => sentinels.findMaster(onError));
+    const findMaster =
+      sentinels &&
+      (async () => {
+        const master = await sentinels.findMaster(onError);
+        onMaster(master, sentinels);
+        return master;
+      });
     const options = {
       ...(username === undefined ? {} : { username }),
       ...(password === undefined ? {} : { password }),
       ...connectorOptions({ tls, onSocket, onError, findMaster }),
       // READONLY means that the master has become a replica. This ends the connection to it.
       reconnectOnError: (error: Error) => error.message.startsWith('READONLY'),
+      // The ready check would wait in silence while Redis loads its data. A command gets an error that says so.
+      enableReadyCheck: false,
       connectionName: 'synod',
     } satisfies RedisOptions;
     if (isCluster) return this.createCluster(options, onError);
     return new Redis({ ...options, ...nodes[0], db: database, retryStrategy: null }).on('error', onError);
   }
 
-  private createCluster(
-    redisOptions: NonNullable<ClusterOptions['redisOptions']>,
-    onError: ClientListener['onError'],
-  ): Cluster {
+  private createCluster(redisOptions: Omit<RedisOptions, 'replyMapping'>, onError: ClientListener['onError']): Cluster {
     const cluster = new Cluster([...this.address.nodes, ...this.discoveredNodes], {
       redisOptions,
       clusterRetryStrategy: null,

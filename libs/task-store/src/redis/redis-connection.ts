@@ -16,6 +16,13 @@ const RECONNECT_PAUSE_MS = 100;
  */
 const WAIT_AFTER_SILENCE_MS = 500;
 const RECENT_SILENCE_MS = 10_000;
+/**
+ * The assumed rates of the link. A silence during a large command may only mean that the link is slower, so the next
+ * session assumes the next lower rate. Any other silence was the server's, and the rate starts over.
+ */
+const FASTEST_LINK_BYTES_PER_MS = 512;
+const SLOWEST_LINK_BYTES_PER_MS = 8;
+const SLOWDOWN_FACTOR = 4;
 
 /**
  * A connection to a Redis server, Sentinel group or Cluster. It loads the client library and connects on first use.
@@ -27,6 +34,7 @@ export class RedisConnection {
   private opening: Promise<RedisSession> | undefined;
   /** Set from a session's end in silence until the next session is open. */
   private silence: { readonly error: Error; readonly atMs: number } | undefined;
+  private linkBytesPerMs = FASTEST_LINK_BYTES_PER_MS;
   private isClosed = false;
 
   constructor(
@@ -74,10 +82,19 @@ export class RedisConnection {
     if (this.session !== undefined) await pause(RECONNECT_PAUSE_MS);
     this.refuseIfClosed();
     this.clients ??= new RedisClients(this.address, this.followTls);
-    this.session = new RedisSession(this.clients, (error) => (this.silence = { error, atMs: performance.now() }));
+    this.session = new RedisSession(this.clients, {
+      linkBytesPerMs: this.linkBytesPerMs,
+      onSilence: (error, wasSending) => this.noteSilence(error, wasSending),
+    });
     await this.session.call('EXISTS', [this.probeKey]);
     this.silence = undefined;
     return this.session;
+  }
+
+  private noteSilence(error: Error, wasSending: boolean): void {
+    this.silence = { error, atMs: performance.now() };
+    const slower = Math.max(this.linkBytesPerMs / SLOWDOWN_FACTOR, SLOWEST_LINK_BYTES_PER_MS);
+    this.linkBytesPerMs = wasSending ? slower : FASTEST_LINK_BYTES_PER_MS;
   }
 
   private refuseIfClosed(): void {

@@ -37,13 +37,6 @@ export function connectorOptions({ tls, onError, onSocket, findMaster }: Connect
       this.node = options as HostAndPort;
     }
 
-    /** Rejects a node that has become a replica since a Sentinel named it. */
-    override check({ role = 'master' }: { readonly role?: string }): boolean {
-      if (findMaster === undefined || role === 'master') return true;
-      onError(new Error('the Sentinels still name a master that has become a replica'));
-      return false;
-    }
-
     async connect(): Promise<Socket> {
       this.connecting = true;
       const { host, port } = (await findMaster?.()) ?? this.node;

@@ -45,12 +45,13 @@ export function reasonOf(error: NodeJS.ErrnoException): string {
   if (isAccessDenied(error)) return `it refuses the user of --task-store: ${text}`;
   if (text.startsWith('MOVED')) return 'it belongs to a Redis Cluster: add ?cluster=yes to --task-store';
   if (text.includes('cluster support disabled')) return 'it is no Redis Cluster: remove ?cluster=yes from --task-store';
+  if (text.includes('TRYAGAIN')) return "the Cluster is moving Synod's keys to another node";
   if (text.includes('CLUSTERDOWN')) return CLUSTER_NOT_READY;
   if (isNotTls(error)) return "it doesn't answer the TLS handshake: if this port has no TLS, use redis://";
   if (UNKNOWN_AUTHORITY.has(code)) return `its certificate isn't trusted (${text}): name its authority with ?ca=FILE`;
   if (code.endsWith('ALERT_CERTIFICATE_REQUIRED')) return 'it wants a client certificate: add ?cert=FILE&key=FILE';
   if (code === 'ECONNRESET' || code === 'EPIPE') {
-    return `it closed the connection (${code}): if it requires TLS, use rediss://, with ?cert=FILE&key=FILE if needed`;
+    return `it closed the connection (${code}): check its maxclients. If it requires TLS, use rediss://, with ?cert=FILE&key=FILE if needed`;
   }
   return cause instanceof Error ? `${text} (${cause.message})` : text;
 }

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { formatAddress } from '@synod/base';
 import type { HostAndPort } from '@synod/base';
 import { Redis } from 'ioredis';
@@ -8,6 +9,8 @@ import type { TlsForHost } from './redis-tls.js';
 
 /** The most Sentinels that are remembered besides those in the URL. */
 const MAX_DISCOVERED = 16;
+/** How often the Sentinels are asked whether the master in use is still theirs. */
+const WATCH_INTERVAL_MS = 5_000;
 
 /** Asks a group of Sentinels for the address of their master. */
 export class Sentinels {
@@ -37,6 +40,17 @@ export class Sentinels {
       }
     }
     throw new Error(reasons.join('; '));
+  }
+
+  /**
+   * Resolves when the Sentinels name another master, and rejects when `signal` aborts. A master that is cut off from its
+   * Sentinels may still answer this process, but loses those writes when it rejoins its group.
+   */
+  async untilReplaced(master: HostAndPort, signal: AbortSignal): Promise<void> {
+    for (let current = master; formatAddress(current) === formatAddress(master);) {
+      await pause(WATCH_INTERVAL_MS, undefined, { signal, ref: false });
+      current = await this.findMaster(() => undefined).catch(() => master);
+    }
   }
 
   /**

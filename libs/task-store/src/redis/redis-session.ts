@@ -12,10 +12,16 @@ const SILENCE_LIMIT_MS = 3_000;
 const TICK_MS = 250;
 /**
  * The end of a large command moves unseen, through the buffers of the operating system and of any proxy. The server
- * gets extra time to receive that many bytes at the rate of a slow link.
+ * gets extra time to receive up to this many bytes.
  */
 const MAX_BUFFERED_BYTES = 8 * 2 ** 20;
-const SLOW_LINK_BYTES_PER_MS = 512;
+
+export interface SessionSettings {
+  /** The rate at which buffered bytes are assumed to reach the server. */
+  readonly linkBytesPerMs: number;
+  /** Called just before the session ends in silence. `wasSending` says whether a large command was on its way. */
+  readonly onSilence: (error: Error, wasSending: boolean) => void;
+}
 
 interface PendingCommand {
   readonly sizeBytes: number;
@@ -23,7 +29,7 @@ interface PendingCommand {
 }
 
 /**
- * One ioredis client, from its first connection until that connection fails or goes silent. All pending commands then
+ * One ioredis client, from its first connection until that connection fails, goes silent or is to a former master. All pending commands then
  * fail together, and none of them is sent later.
  */
 export class RedisSession {
@@ -34,14 +40,20 @@ export class RedisSession {
   private silentMs = 0;
   /** The last connection error since Redis was ready or answered a command. It explains why commands fail. */
   private lastError: Error | undefined;
-  private isEnded = false;
+  private readonly ending = new AbortController();
 
   constructor(
     clients: RedisClients,
-    private readonly onSilence: (error: Error) => void,
+    private readonly settings: SessionSettings,
   ) {
     this.client = clients.create({
       onSocket: (socket) => this.adopt(socket),
+      onMaster: (master, sentinels) => {
+        sentinels.untilReplaced(master, this.ending.signal).then(
+          () => this.end(new Error('the Sentinels have chosen another master')),
+          () => undefined,
+        );
+      },
       onError: (error) => {
         if (!isConsequence(error)) this.lastError = error;
       },
@@ -51,7 +63,7 @@ export class RedisSession {
   }
 
   get hasEnded(): boolean {
-    return this.isEnded;
+    return this.ending.signal.aborted;
   }
 
   /** Runs a command, and rejects with the cause if it fails. String replies are Buffers. */
@@ -70,8 +82,8 @@ export class RedisSession {
 
   /** Closes all connections, and rejects the pending commands with `cause`. */
   end(cause = this.lastError ?? new Error('it closed the connection')): void {
-    if (this.isEnded) return;
-    this.isEnded = true;
+    if (this.hasEnded) return;
+    this.ending.abort();
     clearInterval(this.ticker);
     for (const { reject } of this.pending) reject(cause);
     for (const socket of this.sockets) socket.destroy();
@@ -105,9 +117,10 @@ export class RedisSession {
     this.silentMs = 0;
     this.ticker = setInterval(() => {
       this.silentMs += TICK_MS;
-      if (this.silentMs < SILENCE_LIMIT_MS + this.bufferedMs()) return;
+      const bufferedMs = this.bufferedMs();
+      if (this.silentMs < SILENCE_LIMIT_MS + bufferedMs) return;
       const error = this.lastError ?? new Error(`no answer within ${String(this.silentMs)} ms`);
-      this.onSilence(error);
+      this.settings.onSilence(error, bufferedMs > 0);
       this.end(error);
     }, TICK_MS);
   }
@@ -115,7 +128,7 @@ export class RedisSession {
   /** How long the pending commands may still be on their way after this process has sent them, in whole ticks. */
   private bufferedMs(): number {
     const bytes = [...this.pending].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-    return TICK_MS * Math.floor(Math.min(bytes, MAX_BUFFERED_BYTES) / SLOW_LINK_BYTES_PER_MS / TICK_MS);
+    return TICK_MS * Math.floor(Math.min(bytes, MAX_BUFFERED_BYTES) / this.settings.linkBytesPerMs / TICK_MS);
   }
 }
 

@@ -166,8 +166,12 @@ class RedisTaskStore implements FedTaskStore {
     return this.#prefix + name;
   }
 
+  /**
+   * A script uses more keys than it declares, so it must not run while a Cluster moves them to another node. During a
+   * move, a Cluster refuses a command with several keys if one is missing, and the second key here never exists.
+   */
   #run(script: string, key: string, ...args: readonly RedisArgument[]): Promise<unknown> {
-    return this.redis.call('EVAL', script, 1, this.#key(key), this.#prefix, ...args);
+    return this.redis.call('EVAL', script, 2, this.#key(key), this.#key('absent'), this.#prefix, ...args);
   }
 
   #pack(records: readonly TaskRecord[]): Buffer {

@@ -80,7 +80,8 @@ export const AVAILABILITY_ERRORS = {
   TASK_STORE_UNAVAILABLE: {
     status: 'FAILED_PRECONDITION',
     retry: 'later',
-    meaning: "The job, or jobs that a bulk action matches, may be in the task store, which can't be read now.",
+    meaning:
+      "The job, its output, or jobs that a bulk action matches may be in the task store, which can't be read now.",
     action:
       'Wait until `synod cluster status` shows that the store is back. A bulk action on recent jobs can name them by their ids.',
   },

@@ -110,7 +110,7 @@ export function taskStoreFeature(
       findJob,
       history: {
         list: shared.list.bind(shared),
-        horizon: history.horizon.bind(history),
+        horizon: shared.horizon.bind(shared),
         timeSlices: history.timeSlices,
       },
       listStored: shared.listStored.bind(shared),

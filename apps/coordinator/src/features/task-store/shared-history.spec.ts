@@ -95,8 +95,10 @@ describe('history that is shared through a task store', () => {
     expect(await sharing([], [4]).find(jobId)).toBeUndefined();
   });
 
-  it('lists local jobs while the store is unreachable', async () => {
-    expect(await all(sharing([3, 1], [3, 2, 1], true), 10)).toEqual(ids(3, 1));
+  it('lists local jobs while the store is unreachable, and says why others are missing', async () => {
+    const shared = sharing([3, 1], [3, 2, 1], true);
+    expect(await all(shared, 10)).toEqual(ids(3, 1));
+    expect(shared.horizon()).toMatchObject({ isStoreUnreachable: true });
   });
 
   it("doesn't take a job for gone while the store is unreachable, unless the local history is complete", async () => {

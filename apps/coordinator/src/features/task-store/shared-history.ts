@@ -4,6 +4,7 @@ import { estimateBytes, listOrder, matchesFilter, selectsFinishedJobs } from '@s
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import { TaskStoreError } from '@synod/task-store';
 import type { TaskStore } from '@synod/task-store';
+import type { HistoryHorizon, HorizonScope } from '../../kernel/history/history-horizons.js';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
 import { MAX_HELD_BYTES, READ_BATCH_BYTES } from '../../kernel/history/read-sizes.js';
@@ -32,7 +33,15 @@ const EMPTY_PAGE: HistoryPage = { records: [], nextBeforeJobId: undefined };
  * keeps. While the store is unreachable, lists have only the local jobs.
  */
 export class SharedHistory {
+  private hasLastListFailed = false;
+
   constructor(private readonly modules: SharedHistoryModules) {}
+
+  /** The horizon of the local history. After a list that the store could not answer, it says so. */
+  horizon(scope?: HorizonScope): HistoryHorizon | undefined {
+    const horizon = this.modules.own.horizon(scope);
+    return horizon !== undefined && this.hasLastListFailed ? { ...horizon, isStoreUnreachable: true } : horizon;
+  }
 
   /**
    * Looks up a job in the task store. Called for jobs that this coordinator doesn't have. Rejects while the store is
@@ -69,10 +78,11 @@ export class SharedHistory {
       this.listStored(filter, beforeJobId, limit, countLoaded).catch((error: unknown) => {
         if (error instanceof RequestRefusedError) throw error;
         this.modules.logger.warn({ error }, 'finished jobs of the task store could not be listed');
-        return EMPTY_PAGE;
+        return undefined;
       }),
     ]);
-    return mergePages(own, stored, limit, listOrder(filter));
+    this.hasLastListFailed = stored === undefined;
+    return mergePages(own, stored ?? EMPTY_PAGE, limit, listOrder(filter));
   }
 
   /**

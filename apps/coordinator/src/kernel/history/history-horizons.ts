@@ -21,6 +21,8 @@ export interface HistoryHorizon {
   readonly setting: RetentionSetting;
   /** In the horizon of the whole history: the queue of that job, if it is known. */
   readonly queue?: string | undefined;
+  /** True while the task store, which may have the dropped jobs, can't be read. Never stored. */
+  readonly isStoreUnreachable?: boolean;
 }
 
 export interface HorizonScope {
