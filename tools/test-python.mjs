@@ -1,5 +1,5 @@
-// node tools/test-python.mjs [PYTEST ARGUMENTS]: runs the tests of sdks/python. Without arguments, all of them run in
-// several processes. Without a usable Python they are skipped, or fail if CI=true.
+// node tools/test-python.mjs [PYTEST ARGUMENTS]: runs the tests of sdks/python. Without arguments, all but those of
+// the release tier run in several processes. Without a usable Python they are skipped, or fail if CI=true.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ const REPORT = join(PYTHON_PACKAGE, 'test-python.results.json');
 
 const { path, reason } = findPython();
 if (path === undefined) reportMissingPython();
-else await runPytest(process.argv.length > 2 ? process.argv.slice(2) : PARALLEL_PYTEST);
+else await runPytest(process.argv.length > 2 ? process.argv.slice(2) : [...PARALLEL_PYTEST, '-m', 'not release']);
 
 /** The output is passed on in whole lines, because nx starts a line for each write. */
 async function runPytest(args) {

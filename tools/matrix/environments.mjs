@@ -35,6 +35,8 @@ const BULLMQ_TESTS = { e2e: ['integrations/bullmq'] };
  */
 export const ENVIRONMENTS = {
   'node-20': { node: '20.19', jest: NODE_TESTS },
+  // The short form for CI.
+  'node-20-clusters': { node: '20.19', jest: { e2e: NODE_TESTS.e2e } },
   'node-22': { node: '22', jest: NODE_TESTS },
   'node-24': { node: '24', jest: NODE_TESTS },
   'node-26': { node: '26', jest: NODE_TESTS },

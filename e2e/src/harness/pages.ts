@@ -7,9 +7,8 @@ import { ROOT } from './processes.js';
  * checks that every page with runnable code is listed.
  */
 export const FOLLOWED = {
-  'manual/packages.spec.ts': [
-    'docs/using/quick-start.md',
-    'docs/using/start-typescript.md',
+  'manual/packages.spec.ts': ['README.md', 'docs/using/quick-start.md', 'docs/using/start-typescript.md'],
+  'manual/guides.release.spec.ts': [
     'docs/reference/http.md',
     'libs/client/README.md',
     'docs/using/from-cron.md',
@@ -35,10 +34,9 @@ export const FOLLOWED = {
     'docs/reference/durable-steps.md',
     'docs/reference/bullmq.md',
     'apps/cli/README.md',
-    'README.md',
   ],
   'cli/apply.spec.ts': ['docs/using/apply.md'],
-  'manual/workflow-files.spec.ts': [
+  'manual/workflow-files.release.spec.ts': [
     'docs/using/workflows.md',
     'docs/using/nested-workflows.md',
     'docs/using/waiting-for-runs.md',
@@ -47,15 +45,15 @@ export const FOLLOWED = {
   ],
   'containers/jobs.spec.ts': ['docs/using/containers.md'],
   'manual/airflow.spec.ts': ['examples/uv-and-dbt/README.md'],
-  'manual/pipelines-example.spec.ts': ['examples/pipelines/README.md'],
-  'manual/pipeline.spec.ts': ['docs/using/pipeline.md'],
-  'manual/troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
+  'manual/pipelines-example.release.spec.ts': ['examples/pipelines/README.md'],
+  'manual/pipeline.release.spec.ts': ['docs/using/pipeline.md'],
+  'manual/troubleshooting.release.spec.ts': ['docs/operating/troubleshooting.md'],
   'packaging/deployment.release.spec.ts': [
     'docs/operating/deployment.md',
     'docs/operating/disaster.md',
     'docs/operating/upgrade.md',
   ],
-  'manual/python.spec.ts': [
+  'manual/python.release.spec.ts': [
     'docs/using/start-python.md',
     'docs/using/python.md',
     'docs/using/python-worker.md',

@@ -19,6 +19,12 @@ export interface Suite {
   readonly open: <Closable extends { close(): Promise<void> }>(closable: Closable) => Closable;
 }
 
+/** One move of many jobs. The mover is killed at each of the points, and then runs to its end. The last move is to Synod. */
+export interface KilledMove {
+  readonly flag: '--from' | '--to';
+  readonly killPoints: readonly string[];
+}
+
 type Side = 'redis' | 'synod';
 
 const HOUR_MS = 3_600_000;
@@ -28,7 +34,7 @@ const WAITING = ['waiting', 'prioritized', 'delayed'] as const;
 const describeWithRedis = 'path' in findServer('redis-server') ? describe : describe.skip;
 
 /** Declares the tests of `moveJobs` and `synod-move`. */
-export function testMove(suite: Suite): void {
+export function testMove(suite: Suite, killedMoves: readonly KilledMove[]): void {
   describeWithRedis('moving waiting jobs between Redis and Synod', () => {
     let server: RealServer;
     let url: string;
@@ -123,7 +129,7 @@ export function testMove(suite: Suite): void {
     });
     afterAll(() => server.dispose());
 
-    test('2,000 jobs move in, out and in again while the mover is killed ten times, and each runs once', async () => {
+    test('2,000 jobs move while the mover is killed, and each runs once', async () => {
       const failsOnce = { attempts: 2, backoff: HOUR_MS };
       await queues.redis.addBulk(Array.from({ length: 50 }, () => ({ name: 'retried', data: {}, opts: failsOnce })));
       const failing = work('redis', () => Promise.reject(new Error('not yet')), 10);
@@ -143,15 +149,11 @@ export function testMove(suite: Suite): void {
       await flows.add({ name: 'parent', queueName: name, opts: { jobId: 'parent' }, children });
 
       const NODE_OPTIONS = `--require ${join(ROOT, 'e2e/src/harness/killed-mover.cjs')}`;
-      for (const [flag, status, ...killPoints] of [
-        ['--from', 3, 'batchStarted:2', 'batchEnding:2', 'submitBatch:4', 'submitBatch:1'],
-        ['--to', 0, 'batchStarted:2', 'bulkCancel:2', 'batchEnding:2'],
-        ['--from', 3, 'batchEnding:1', 'batchStarted:2', 'cancel:1'],
-      ] as const) {
+      for (const { flag, killPoints } of killedMoves) {
         for (const KILL_AT of killPoints) {
           expect(await command([flag, url, name], { NODE_OPTIONS, KILL_AT })).toMatchObject({ signal: 'SIGKILL' });
         }
-        expect(await command([flag, url, name])).toMatchObject({ status });
+        expect(await command([flag, url, name])).toMatchObject({ status: flag === '--from' ? 3 : 0 });
         expect(await idsOn('synod')).toEqual(flag === '--from' ? ids : []);
         expect(await idsOn('redis')).toEqual(flag === '--from' ? ['child'] : [...ids, 'child'].sort());
       }

@@ -1,15 +1,13 @@
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { useSynod } from '@synod/client/bullmq';
 import { DelayedError, FlowProducer, Queue, QueueEvents, WaitingError, Worker } from 'bullmq';
 import type { Job, JobsOptions, Processor, WorkerOptions } from 'bullmq';
 import { installBun } from '../harness/bun.js';
-import { installClient } from '../harness/client-package.js';
-import { ownEnv } from '../harness/processes.js';
-import { tokenCluster } from '../harness/token-cluster.js';
 import { ROOT, runToEnd, until, untilPasses, type LocalCluster } from '../index.js';
 import { testBulkCalls } from './bullmq-bulk.spec-support.js';
+import { useBullmqCluster } from './bullmq-cluster.spec-support.js';
 import { testCounts } from './bullmq-counts.spec-support.js';
 import { testDifferences } from './bullmq-differences.spec-support.js';
 import { testKeptWork } from './bullmq-kept-work.spec-support.js';
@@ -26,20 +24,11 @@ const LOST_CURSOR = Buffer.from(`1-${Number.MAX_SAFE_INTEGER}-0`).toString('base
 const connection = {};
 
 describe('BullMQ on a cluster that requires tokens', () => {
+  const suite = useBullmqCluster();
+  const { tokens, useRole, open, programs } = suite;
   let cluster: LocalCluster;
-  const tokens = { submitter: '', operator: '', worker: '' };
-  const opened: { close(force?: boolean): Promise<void> }[] = [];
   let queueCount = 0;
   let queue: Queue;
-
-  function useRole(role: keyof typeof tokens, prefetch?: boolean): void {
-    useSynod({ addresses: cluster.addresses, token: tokens[role], workerToken: tokens.worker, prefetch });
-  }
-
-  function open<Closable extends (typeof opened)[number]>(closable: Closable): Closable {
-    opened.push(closable);
-    return closable;
-  }
 
   function work(processor: Processor | string | null, options: Partial<WorkerOptions> = {}): Worker {
     return open(new Worker(queue.name, processor, { connection, ...options }));
@@ -51,38 +40,18 @@ describe('BullMQ on a cluster that requires tokens', () => {
     return events;
   }
 
-  /** Returns a directory that has the client's package and BullMQ, and the variables that lead to the cluster. */
-  async function programs(): Promise<{ cwd: string; env: NodeJS.ProcessEnv }> {
-    const cwd = join(cluster.directory, 'programs');
-    if (!existsSync(cwd)) {
-      mkdirSync(cwd);
-      writeFileSync(join(cwd, 'package.json'), '{}');
-      await installClient(cwd);
-      symlinkSync(dirname(require.resolve('bullmq/package.json')), join(cwd, 'node_modules/bullmq'));
-    }
-    const access = { SYNOD_TOKEN: tokens.submitter, SYNOD_WORKER_TOKEN: tokens.worker };
-    return { cwd, env: { ...ownEnv(), ...access, SYNOD_ADDRESS: cluster.addresses.join() } };
-  }
-
   const read = async ({ id = '' }: Job) => (await queue.getJob(id)) as Job;
   const never = () => new Promise(() => undefined);
   const untilCounts = (counts: Record<string, number>) =>
     untilPasses('the counts', async () => expect(await queue.getJobCounts()).toMatchObject(counts));
 
-  beforeAll(async () => {
-    cluster = await tokenCluster(1, 0);
-    await cluster.startAll();
-    for (const role of ['submitter', 'operator', 'worker'] as const) {
-      tokens[role] = (await cluster.client.access.createToken({ role })).token;
-    }
+  beforeAll(() => {
+    cluster = suite.cluster();
   });
   beforeEach(() => {
-    useRole('submitter');
     queueCount += 1;
     queue = open(new Queue(`queue-${queueCount}`, { connection }));
   });
-  afterEach(() => Promise.all(opened.splice(0).map((closable) => closable.close(true))));
-  afterAll(() => cluster.stop());
 
   test('a retry is an attempt that sees the data, progress and error of the one before', async () => {
     const events = await watch();
@@ -1010,7 +979,9 @@ describe('BullMQ on a cluster that requires tokens', () => {
 
   testPages({ newQueue: () => queue, open });
 
-  testMove({ cluster: () => cluster, programs, token: (role) => tokens[role], open });
+  testMove({ cluster: () => cluster, programs, token: (role) => tokens[role], open }, [
+    { flag: '--from', killPoints: ['batchEnding:2'] },
+  ]);
 
   testLimitKeys({
     programs,

@@ -1,27 +1,14 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { AppProcess, ownEnv } from '../harness/processes.js';
 import { freePorts, ROOT, runToEnd } from '../index.js';
 import type { Finished } from '../index.js';
 import { FOLLOWED } from '../harness/pages.js';
-import { freeBasePort } from '../harness/ports.js';
 import { SnippetRun } from '../harness/snippets.js';
 import { RUN_TYPESCRIPT_FILES } from '../harness/typescript-files.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
-
-const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
-
-/** The path of the archive that `npx nx package NAME` built. */
-function archive(name: 'cli' | 'client'): string {
-  const file = join(ROOT, 'dist', 'packages', `synod-${name}-${version}.tgz`);
-  if (!existsSync(file)) throw new Error(`${file} is not there: npx nx package ${name}`);
-  return file;
-}
-
-// Look for the archives at load time, so that a missing one stops the whole file. If this failed in `beforeAll`
-// instead, jest would still run the hooks of the nested `describe` blocks.
-const ARCHIVES = [archive('client'), archive('cli')];
+import { InstalledPackages } from './installed-packages.js';
+import type { DevPlace } from './installed-packages.js';
 
 const CONSUMER = `
 import { defineHandler, isFinal, SynodClient, SynodClientError, SynodWorker, typedHandler, type Job, type PayloadSchema } from '@synod/client';
@@ -86,29 +73,12 @@ main();
 
 /** These tests start from what a new user has: an empty folder, Node and the two package archives. */
 describe('the npm packages, installed in an empty folder without a registry', () => {
-  let directory: string;
-  let env: NodeJS.ProcessEnv;
-  let dev: AppProcess | undefined;
+  const packages = new InstalledPackages();
+  const { directory, env } = packages;
+  const command = (name: string, args: readonly string[]) => packages.run(name, args);
 
-  beforeAll(async () => {
-    directory = createWorkDirectory('synod-packages-');
-    env = {
-      ...ownEnv(),
-      npm_config_offline: 'true',
-      npm_config_cache: join(directory, 'npm-cache'),
-      // The packages have no code cache, and the pages run hundreds of commands.
-      NODE_COMPILE_CACHE: join(directory, 'compile-cache'),
-    };
-    const installed = await command('npm', ['install', '--no-audit', '--no-fund', ...ARCHIVES]);
-    expect(installed).toMatchObject({ status: 0 });
-  });
-
-  afterAll(async () => {
-    await dev?.end('SIGTERM');
-  });
-
-  const command = (name: string, args: readonly string[]): Promise<Finished> =>
-    runToEnd(name, args, { cwd: directory, env });
+  beforeAll(() => packages.install());
+  afterAll(() => packages.stopDev());
 
   it('bring no other package with them', () => {
     const lock = JSON.parse(readFileSync(join(directory, 'package-lock.json'), 'utf8')) as { packages: object };
@@ -168,49 +138,21 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     expect(ours).toEqual([]);
   });
 
-  /** Replaces the running `synod dev`, if any, by a new cluster from the package. Returns the options for a `SnippetRun` on that cluster. */
-  async function startDev(coordinators: number) {
-    await dev?.end('SIGTERM');
-    const data = join(directory, '.synod');
-    rmSync(data, { recursive: true, force: true });
-    const basePort = await freeBasePort();
-    const args = ['dev', '--data', data, '--base-port', String(basePort), '--coordinators', String(coordinators)];
-    const apps = join(directory, 'node_modules', 'synod', 'apps');
-    dev = new AppProcess('cli', 'dev', args, join(directory, 'dev.log'), [], apps);
-    await dev.line('ready');
-    const addresses = Array.from({ length: coordinators }, (_, index) => `127.0.0.1:${basePort + 1 + index}`);
-    const synod = JSON.stringify(join(directory, 'node_modules', '.bin', 'synod'));
-    return {
-      directory,
-      env: { ...env, SYNOD_ADDRESS: addresses.join(',') },
-      prelude: `synod() { ${synod} "$@"; }; npx() { if [ "$2" = synod ]; then ${synod} "\${@:3}"; else command npx "$@"; fi; }`,
-      placeholders: { '127.0.0.1:7501': `127.0.0.1:${basePort + 101}` },
-    };
-  }
-
   describe('with `synod dev` from the package', () => {
-    let run: SnippetRun;
-    let quicker: SnippetRun;
+    let place: DevPlace;
     let address: string;
 
     beforeAll(async () => {
-      const place = await startDev(1);
+      place = await packages.startDev(1);
       address = place.env.SYNOD_ADDRESS;
-      run = new SnippetRun({ directory, env: place.env, prelude: RUN_TYPESCRIPT_FILES });
-      quicker = new SnippetRun(place);
-      // The client's README uses a zod schema, and one guide uses BullMQ. Users would install these themselves.
-      for (const name of ['zod', 'bullmq'])
-        symlinkSync(join(ROOT, 'node_modules', name), join(directory, 'node_modules', name));
     });
-
-    afterAll(() => Promise.all([run.close(), quicker.close()]));
 
     it.each(FOLLOWED['manual/packages.spec.ts'].filter((page) => page !== 'README.md'))(
       '%s can be followed',
       async (page) => {
         // Only one page runs its commands through npx, because npx adds almost a second to every command.
-        const place = page === 'docs/using/start-typescript.md' ? run : quicker;
-        expect(await place.follow(page)).toBeGreaterThan(0);
+        const withNpx = { directory, env: place.env, prelude: RUN_TYPESCRIPT_FILES };
+        await expectFollowed(page, page === 'docs/using/start-typescript.md' ? withNpx : place);
       },
     );
 
@@ -256,11 +198,15 @@ describe('the npm packages, installed in an empty folder without a registry', ()
   });
 
   it('README.md, which kills the leader, can be followed on three coordinators', async () => {
-    const run = new SnippetRun(await startDev(3));
-    try {
-      expect(await run.follow('README.md')).toBeGreaterThan(0);
-    } finally {
-      await run.close();
-    }
+    await expectFollowed('README.md', await packages.startDev(3));
   });
 });
+
+async function expectFollowed(page: string, place: ConstructorParameters<typeof SnippetRun>[0]): Promise<void> {
+  const run = new SnippetRun(place);
+  try {
+    expect(await run.follow(page)).toBeGreaterThan(0);
+  } finally {
+    await run.close();
+  }
+}

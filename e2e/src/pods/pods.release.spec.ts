@@ -1,13 +1,36 @@
 import { until } from '../index.js';
 import { checkUnderKills } from './chaos.spec-support.js';
+import { describeEnds } from './ends.spec-support.js';
+import { describeImportedSchedules } from './imported-schedules.spec-support.js';
+import { describeOwner } from './owner.spec-support.js';
 import { podsMissing, startPodCluster } from './pod-cluster.js';
 import type { PodCluster } from './pod-cluster.js';
 import { inPod } from './pod-jobs.js';
 import { API } from './pod-namespace.js';
+import { describeWaiting } from './waiting.spec-support.js';
 
 const WINDOW_MS = 10_000;
 const CHAOS_LIMIT_MS = 3_600_000;
 const describeWithPods = podsMissing === undefined ? describe : describe.skip;
+
+describeWithPods(
+  'rare cases of jobs in pods (3 coordinators, 1 launcher, a real API server, a stand-in kubelet)',
+  () => {
+    let pods: PodCluster;
+
+    beforeAll(async () => {
+      pods = await startPodCluster();
+      await pods.startLauncher('l1');
+    });
+    afterEach(() => pods.node.labels.clear());
+    afterAll(() => pods.stop());
+
+    describeWaiting(() => pods);
+    describeOwner(() => pods);
+    describeImportedSchedules(() => pods);
+    describeEnds(() => pods);
+  },
+);
 
 describeWithPods('many jobs in pods (3 coordinators, a real API server, a stand-in kubelet)', () => {
   let pods: PodCluster;

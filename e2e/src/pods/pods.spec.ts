@@ -8,16 +8,12 @@ import { until, untilPasses } from '../index.js';
 import { checkUnderKills } from './chaos.spec-support.js';
 import { greedyHello, startCuriousJob } from './credential.spec-support.js';
 import { checkImportedCronJob } from './cronjobs.spec-support.js';
-import { describeEnds } from './ends.spec-support.js';
-import { describeImportedSchedules } from './imported-schedules.spec-support.js';
-import { describeOwner } from './owner.spec-support.js';
 import { podsMissing, startPodCluster } from './pod-cluster.js';
 import type { PodCluster } from './pod-cluster.js';
 import { inPod, PodJobs, statesOf, UNTIL_RELEASED } from './pod-jobs.js';
 import { API } from './pod-namespace.js';
 import { describePolicies } from './policies.spec-support.js';
 import { BUSYBOX } from './templates.js';
-import { describeWaiting } from './waiting.spec-support.js';
 
 const SHORT_LEASE_MS = 5_000;
 const describeWithPods = podsMissing === undefined ? describe : describe.skip;
@@ -238,11 +234,7 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
     });
   });
 
-  describeWaiting(() => pods);
   describePolicies(() => pods);
-  describeOwner(() => pods);
-
-  describeImportedSchedules(() => pods);
 
   describe('moving from CronJobs', () => {
     it("an imported CronJob runs in a pod that equals its own, apart from Synod's additions", () =>
@@ -329,8 +321,6 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
       for (const secret of [CONFIDENTIAL, curious.credential]) expect(objects).not.toContain(secret);
     });
   });
-
-  describeEnds(() => pods);
 
   describe('faults', () => {
     /** Lets the second attempt run, and checks that the first one was lost and had stopped before. */

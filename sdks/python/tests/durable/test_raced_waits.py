@@ -301,6 +301,7 @@ def test_a_plain_retry_awaits_a_signal_again_that_was_rejected_beside_a_step() -
     assert client.wait(job_id).state == "succeeded"
 
 
+@pytest.mark.release
 def test_a_thousand_calls_with_the_longest_names_can_be_open_while_selects_time_out() -> None:
     @synod.task
     def fan_out() -> None:

@@ -291,6 +291,7 @@ def test_a_gap_is_logged_and_the_listener_goes_on(
     assert "received" not in monitor.types_of(lost.id)
 
 
+@pytest.mark.release
 def test_no_event_is_lost_or_repeated_when_the_leader_is_killed(cluster: LocalCluster, project: Project) -> None:
     """Runs last, because the cluster keeps only two coordinators."""
     leader = await_leader(project.client)

@@ -57,6 +57,7 @@ def test_an_attempt_without_a_lease_dies_with_the_supervisor(harness: Harness) -
     until(harness.lock_is_free)
 
 
+@pytest.mark.release
 def test_each_of_2000_jobs_runs_once_although_the_leader_is_killed(tmp_path: Path) -> None:
     with LocalCluster(coordinators=3, agents=0) as cluster, closing(Harness(cluster, tmp_path)) as harness:
         client = harness.client

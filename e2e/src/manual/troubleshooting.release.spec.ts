@@ -96,7 +96,7 @@ describe('the troubleshooting page (3 coordinators, 2 agents)', () => {
   };
 
   it('can be followed', async () => {
-    const [page] = FOLLOWED['manual/troubleshooting.spec.ts'];
+    const [page] = FOLLOWED['manual/troubleshooting.release.spec.ts'];
     expect(await run.follow(page, problems)).toBe(Object.keys(problems).length + 1);
   });
 });

@@ -108,7 +108,7 @@ it('the page on pipelines can be followed, from the first apply to the prune', a
     prelude: `synod() { "${process.execPath}" "${ROOT}/dist/apps/cli/main.cjs" "$@"; }`,
     placeholders: { '127.0.0.1:7501': cluster.httpOf('c1') },
   });
-  await run.follow(FOLLOWED['manual/pipeline.spec.ts'][0], {
+  await run.follow(FOLLOWED['manual/pipeline.release.spec.ts'][0], {
     'It runs at night': night,
     'A run that needs approval': backfillHasRun,
     'Approve it': runAwaitsApproval,

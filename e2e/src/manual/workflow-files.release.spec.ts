@@ -113,7 +113,7 @@ it('the manual can be followed', async () => {
   const prelude = `synod() { "${process.execPath}" "${ROOT}/dist/apps/cli/main.cjs" "$@"; }`;
   const run = new SnippetRun({ directory: cluster.directory, env, prelude });
   const commandCounts: number[] = [];
-  for (const page of FOLLOWED['manual/workflow-files.spec.ts']) commandCounts.push(await run.follow(page));
+  for (const page of FOLLOWED['manual/workflow-files.release.spec.ts']) commandCounts.push(await run.follow(page));
   expect(commandCounts).toEqual([2, 2, 4, 2, 1]);
 });
 

@@ -8,7 +8,7 @@ import { createWorkDirectory } from '../harness/work-directory.js';
 import { LocalCluster, until } from '../index.js';
 
 // The example's schedules are paused and its week is in the past, so neither the timer nor today's date plays a part.
-const [PAGE] = FOLLOWED['manual/pipelines-example.spec.ts'];
+const [PAGE] = FOLLOWED['manual/pipelines-example.release.spec.ts'];
 const RUNS_OF_THE_WEEK = 7 * 24 + 7 + 1;
 
 const out = createWorkDirectory('synod-transit-');
