@@ -187,7 +187,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await press(page, 'Close', 'Edit');
     await fill(page, { 'Jobs at once by key': '3' });
     await confirm(page, 'Save');
-    await see(page, 'wait for their key');
+    await see(page, '3 at once');
     await submitJobFile(() => queues.reset('rich'));
     expect((await queues.get('rich')).settings).toMatchObject({ ...settings, maxRunningPerKey: 3 });
   });

@@ -107,6 +107,8 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
   });
 
   it('a phone opens the graph on the failed step, and retries from the step before it', async () => {
+    // A check of a page's flaws leaves the window wide.
+    await page.setViewportSize({ width: 390, height: 844 });
     const { client } = cluster;
     const { jobId } = await client.submit(chain(['true', 'true', 'true', '[ $SYNOD_ATTEMPT = 2 ]', 'true']));
     await client.wait(jobId);
