@@ -5,7 +5,7 @@ export type ItemFields = ReadonlyMap<string, string>;
 
 const MAX_DEPTH = 4;
 const MAX_READ_FIELDS = 100;
-const MAX_CHOSEN_FIELDS = 3;
+const MAX_CHOSEN_FIELDS = 6;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** Returns no fields for an item that is neither an object nor a list. */

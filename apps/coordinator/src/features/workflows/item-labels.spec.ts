@@ -27,6 +27,15 @@ describe('the label of an item', () => {
     expect([labels[301], new Set(labels).size]).toEqual(['shop=1 day=1', 3_000]);
   });
 
+  it('every item of a matrix with five dimensions gets its own label', () => {
+    const items = Array.from({ length: 32 }, (_, at) => {
+      const [os, arch, libc, tls, debug] = at.toString(2).padStart(5, '0');
+      return { os, arch, libc, tls, debug };
+    });
+    const labels = labelsOf(items);
+    expect([labels[1], new Set(labels).size]).toEqual(['os=0 arch=0 libc=0 tls=0 debug=1', 32]);
+  });
+
   it('a long label loses the names of its fields before any of their values', () => {
     const items = ['acme', 'umbrella-corporation-international'].flatMap((customerName) =>
       ['orders', 'invoices'].map((tableName) => ({ customerName, tableName })),
