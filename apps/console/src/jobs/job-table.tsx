@@ -1,6 +1,7 @@
 import { taskName } from '@synod/wire/browser';
 import { path, withQuery, type Query } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
+import { read } from '../api/requests.js';
 import type { Job, JobList } from '../api/types.js';
 import { useLive, type Live } from '../live/use-live.js';
 import { Copyable } from '../components/copyable.js';
@@ -17,7 +18,10 @@ import { allowedFailuresOf, outdatedOf, taskOf } from '../text/jobs.js';
 import { dayOf, shortClockOf, timeOf } from '../text/times.js';
 import { counted, number } from '../text/format.js';
 import { childNoun } from '../workflow/definition-steps.js';
+import { findJobs } from './find-jobs.js';
 import { SORT_COLUMNS } from './job-sort.js';
+
+const NEWEST_COUNT = 20;
 
 const KEY: Column<Job> = {
   title: 'Key',
@@ -130,7 +134,11 @@ function activityOf(job: Job): string | undefined {
 }
 
 export function useNewestJobs(filter: Query = {}): Live<JobList> {
-  return useLive(withQuery('/v1/jobs', { ...filter, view: 'summary', pageSize: 20 }), ['jobs']);
+  const urlOf = (pageToken: string) =>
+    withQuery('/v1/jobs', { ...filter, view: 'summary', pageSize: NEWEST_COUNT, pageToken });
+  return useLive(urlOf(''), ['jobs'], {
+    load: (stop) => findJobs((pageToken) => read<JobList>(urlOf(pageToken), stop), NEWEST_COUNT),
+  });
 }
 
 interface NewestJobsProps {
@@ -149,12 +157,16 @@ export function NewestJobsCard({
   title = 'Newest jobs',
   empty = 'No jobs yet.',
 }: NewestJobsProps & { jobs: Live<JobList> }) {
+  const emptyText = ({ nextPageToken, notKept }: JobList) => {
+    if (nextPageToken) return 'None so far. Older jobs may match.';
+    return notKept ? 'No jobs to show.' : empty;
+  };
   return (
     <Card title={title} actions={<a href={withBase(withQuery('/jobs', filter))}>See all</a>}>
       <Loaded from={jobs}>
         {(list) => (
           <>
-            <JobTable jobs={list.jobs} empty={list.notKept ? 'No jobs to show.' : empty} />
+            <JobTable jobs={list.jobs} empty={emptyText(list)} />
             <NotKeptNote notKept={list.notKept} />
           </>
         )}
