@@ -1,7 +1,8 @@
 import type { Limit, QueueKey } from '../api/types.js';
 import { DialogButton } from '../components/dialog.js';
 import { PauseOrResume } from '../limits/pause-buttons.js';
-import { limitsAround, mayChange, scopeOfLimit, type Scope } from '../limits/scope.js';
+import { mayChange } from '../limits/may-change.js';
+import { limitsAround, scopeOfLimit, type Scope } from '../limits/scope.js';
 import { KeyEditor } from './key-editor.js';
 
 interface Props {

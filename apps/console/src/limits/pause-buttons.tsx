@@ -3,7 +3,8 @@ import { Action } from '../components/action.js';
 import { DialogButton, ReasonDialog } from '../components/dialog.js';
 import { abridged } from '../text/format.js';
 import type { Pause } from './pause.js';
-import { apiPathOf, mayChange, type Scope } from './scope.js';
+import { mayChange } from './may-change.js';
+import { apiPathOf, type Scope } from './scope.js';
 
 const MAX_NAME_IN_BUTTON = 20;
 

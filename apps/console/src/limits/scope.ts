@@ -1,5 +1,4 @@
 import { path } from '../api/paths.js';
-import { may } from '../api/session.js';
 import type { Limit, Queue } from '../api/types.js';
 
 /** A queue or a named limit. Both can be paused and have limit keys, and their HTTP routes are alike. */
@@ -22,14 +21,6 @@ export function scopeOfLimit({ name, settings }: Limit): Scope {
 
 export function apiPathOf({ kind, name }: Scope): string {
   return path`/v1/${kind}s/${name}`;
-}
-
-/** Whether the user may change the scope itself, or one of its keys. */
-export function mayChange(scope: Scope, verb: 'set' | 'pause' | 'resume', target: 'scope' | 'key'): boolean {
-  // A queue stores settings for its keys only while it has `maxRunningPerKey`.
-  if (target === 'key' && scope.kind === 'queue' && scope.maxRunningPerKey === undefined) return false;
-  const method = `${verb}${scope.kind === 'queue' ? 'Queue' : 'Limit'}${target === 'key' ? 'Key' : ''}`;
-  return scope.queues.every((queue) => may(method, queue));
 }
 
 /** Returns those of `limits` that the scope is in. Only a queue can be in a named limit. */

@@ -41,7 +41,8 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
   const approvals = useLive<JobList>(APPROVALS_PATH, ['jobs'], { busyMs: 15_000 });
   const outdated = useLive<JobList>(OUTDATED_PATH, ['schedules'], { busyMs: 15_000 });
   const undone = useLive('undone work', ['jobs', 'queues', 'workers'], { busyMs: 15_000, load: readUndoneWork });
-  const pausedKeys = usePausedKeys(queues.data?.queues ?? []).data ?? [];
+  const paused = usePausedKeys(queues.data?.queues ?? []);
+  const pausedKeys = paused.data?.keys ?? [];
   const alerts = [
     ...approvalAlerts(approvals.data),
     ...(stuck.data?.jobs ?? []).map((it): Alert => ['stuck', <StuckJob {...it} />]),
@@ -78,6 +79,8 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
       )}
       {stuck.data?.incomplete && <small>Not all running workflows were checked, so more may be stuck.</small>}
       {stuck.error && !queues.error && <small>{stuck.error}</small>}
+      {paused.data?.incomplete && <small>Not all limit keys were checked, so more may be paused.</small>}
+      {paused.error && !queues.error && <small>Paused keys were not checked: {paused.error}</small>}
       {undone.error && !queues.error && <small>Clean-ups and unread messages were not checked: {undone.error}</small>}
     </Card>
   );
