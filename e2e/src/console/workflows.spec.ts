@@ -7,6 +7,7 @@ import { confirm, fill, follow, launchChromium, openLedger, press, see, Visitor 
 import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
 import { pageFlaws } from '../harness/page-flaws.js';
 import { tokenCluster } from '../harness/token-cluster.js';
+import { until } from '../harness/until.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import type { LocalCluster } from '../index.js';
 
@@ -369,6 +370,30 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
       await see(page, 'Output of attempt 2');
     } finally {
       await worker.stop({ graceMs: 0 });
+    }
+  });
+
+  it("a workflow's page shows the descriptions of its approvals, and gives a signal to a step's select", async () => {
+    const { client, addresses, token } = cluster;
+    const pick = defineHandler<null>('pick');
+    const handler = pick.handler(({ select }) => select('next', { signals: ['ship'] }));
+    const worker = new SynodWorker({ addresses, token, workerId: 'pickers', handlers: [handler], log: false });
+    await worker.start();
+    try {
+      const steps = [
+        { name: 'gate', job: { wait: {}, description: '财务确认' } },
+        { name: 'pick', job: { handler: { handler: 'pick' }, description: '选择承运商' } },
+      ];
+      const { jobId } = await client.submit({ workflow: { steps } });
+      await until('the select', async () => (await client.get(`${jobId}.pick`)).waitReason === 'select' || undefined);
+      await page.goto(`${base}/jobs/${jobId}`);
+      await see(page.locator('.approval'), '财务确认', '选择承运商');
+      await client.signal(`${jobId}.gate`);
+      await press(page, 'Give the signal ship');
+      await confirm(page, 'Give the signal');
+      expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded' });
+    } finally {
+      await worker.stop();
     }
   });
 

@@ -2,6 +2,7 @@ import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job } from '../api/types.js';
+import { Description } from '../components/description.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
 import { Field, useFields } from '../components/fields.js';
 import { Facts } from '../components/layout.js';
@@ -20,6 +21,8 @@ export interface Approval {
   /** Set if a handler is what waits. */
   readonly handlerJobId?: string;
   readonly prompt: string;
+  /** The description of the step, or of the handler's job. */
+  readonly description: string | undefined;
   readonly queue: string | undefined;
   /** The title of the step's workflow, or of the handler's job. */
   readonly run: string;
@@ -74,6 +77,7 @@ function SignalDialog({ approval, reject }: { approval: Approval; reject: boolea
   return (
     <Dialog title={`${verb} this ${words.noun}`} confirm={verb} isDangerous={reject} run={run}>
       <p class="note idle approval-question">{questionOf(approval)}</p>
+      <Description text={approval.description} />
       <p>
         The {words.noun} <strong>{approval.name}</strong> of {approval.run} {reject ? words.rejected : words.approved}
       </p>

@@ -2,6 +2,7 @@ import type { ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Job } from '../api/types.js';
+import { Description } from '../components/description.js';
 import { Facts } from '../components/layout.js';
 import { Ago, Took } from '../components/marks.js';
 import { useAncestors } from '../job/job-crumbs.js';
@@ -31,7 +32,13 @@ export function WaitingJob({ job, isListed = false }: Props) {
   const run = job.displayName ? (nameInRun(job) ?? '') : jobTitle(job);
   const link = <a href={withBase(path`/jobs/${jobId}`)}>{run}</a>;
   const waited = <Waited sinceMs={startedAtMs} untilMs={untilMs} />;
-  const facts = isListed && <HandlerFacts jobId={jobId} revision={revision} />;
+  const description = spec?.description;
+  const facts = isListed && (
+    <>
+      <Description text={description} />
+      <HandlerFacts jobId={jobId} revision={revision} />
+    </>
+  );
   if (kind === 'select') {
     const buttons = <SelectButtons job={job} entry={entry} />;
     return (
@@ -42,7 +49,16 @@ export function WaitingJob({ job, isListed = false }: Props) {
       </WaitCard>
     );
   }
-  const approval = { target: `${jobId}.${name}`, name, prompt, queue: spec?.queue, run, job, handlerJobId: jobId };
+  const approval = {
+    target: `${jobId}.${name}`,
+    name,
+    prompt,
+    description,
+    queue: spec?.queue,
+    run,
+    job,
+    handlerJobId: jobId,
+  };
   return (
     <ApprovalCard approval={approval} facts={facts}>
       {link} has waited for the signal <strong>{name}</strong> {waited}
@@ -70,17 +86,24 @@ function WaitingStep({ job, isListed }: Props) {
   const step = nameInRun(job) ?? '';
   const [workflow] = useAncestors(job);
   const run = workflow ? jobTitle(workflow) : parent;
+  const facts = isListed && (
+    <>
+      <Description text={spec?.description} />
+      <Facts of={{ Run: <span class="mono">{workflow?.jobId ?? parent}</span> }} />
+    </>
+  );
   return (
     <ApprovalCard
       approval={{
         target: jobId,
         name: step,
         prompt: spec?.wait?.prompt ?? '',
+        description: spec?.description,
         queue: spec?.queue,
         run,
         job: workflow?.jobId === parent ? workflow : job,
       }}
-      facts={isListed && <Facts of={{ Run: <span class="mono">{workflow?.jobId ?? parent}</span> }} />}
+      facts={facts}
     >
       Step <strong>{step}</strong> of <a href={withBase(path`/jobs/${workflow?.jobId ?? parent}`)}>{run}</a> has waited{' '}
       <Waited sinceMs={submittedAtMs} untilMs={waitsUntilMs} />
@@ -97,7 +120,12 @@ export function WaitingSteps({ workflow }: { workflow: Job }) {
         <ApprovalCard
           key={step.jobId}
           approval={approvalOfStep(workflow, step)}
-          facts={step.signalName && <HandlerFacts jobId={step.jobId} />}
+          facts={
+            <>
+              <Description text={step.description} />
+              {step.signalName && <HandlerFacts jobId={step.jobId} />}
+            </>
+          }
         >
           Step <strong>{step.displayName}</strong> waits for{' '}
           {step.signalName ? `the signal ${step.signalName}` : 'approval'}.
@@ -114,20 +142,25 @@ interface SignalWait {
   readonly jobId: string;
   readonly displayName: string;
   readonly prompt: string;
+  /** A workflow reports the descriptions of its own steps only. */
+  readonly description?: string | undefined;
   /** Set if the step's handler is what waits. */
   readonly signalName?: string | undefined;
 }
 
 /** The steps of a workflow and of its nested workflows that wait for a signal. */
 export function signalWaitsOf({ parts }: Job): SignalWait[] {
-  const own = (parts?.steps ?? []).flatMap(({ jobId, name, awaitedSignal, awaitedSignalName }) =>
-    awaitedSignal ? { jobId, displayName: name, prompt: awaitedSignal.prompt, signalName: awaitedSignalName } : [],
+  const own = (parts?.steps ?? []).flatMap(({ jobId, name, description, awaitedSignal, awaitedSignalName }) =>
+    awaitedSignal
+      ? { jobId, displayName: name, prompt: awaitedSignal.prompt, description, signalName: awaitedSignalName }
+      : [],
   );
   return [...own, ...(parts?.innerSignals ?? [])];
 }
 
-function approvalOfStep(workflow: Job, { jobId, displayName, prompt, signalName }: SignalWait): Approval {
-  const shared = { prompt, queue: workflow.spec?.queue, run: jobTitle(workflow), job: workflow };
+function approvalOfStep(workflow: Job, step: SignalWait): Approval {
+  const { jobId, displayName, prompt, description, signalName } = step;
+  const shared = { prompt, description, queue: workflow.spec?.queue, run: jobTitle(workflow), job: workflow };
   return signalName
     ? { ...shared, target: `${jobId}.${signalName}`, name: signalName, handlerJobId: jobId }
     : { ...shared, target: jobId, name: displayName };

@@ -1,6 +1,7 @@
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Explanation, Job } from '../api/types.js';
+import { SelectingSteps } from '../approvals/selecting-steps.js';
 import { signalWaitsOf, WaitingJob, WaitingSteps } from '../approvals/waiting-steps.js';
 import { OutdatedNote } from '../backfill/outdated-note.js';
 import { Journal } from '../journal/journal.js';
@@ -83,6 +84,7 @@ function Details({ job }: { job: Job }) {
       <Description text={job.spec?.description} />
       {needsTaskLine(job) && <TaskLine spec={job.spec} />}
       {job.waitReason === 'signal' ? <WaitingJob job={job} /> : <WaitingSteps workflow={job} />}
+      <SelectingSteps parent={job} />
       {shown && <AttemptProgress key={`${jobId} ${shown.attempt}`} job={job} attempt={shown} />}
       {job.finishedAtMs && state !== 'succeeded' && (
         <p class={`note ${job.expectedError ? 'warn' : toneOf(state)}`}>
