@@ -437,6 +437,9 @@ describe('explanation of a job that does not run', () => {
     expect(message({ task: { kind: 'handler', handler: 'resize', payload: '' } })).toEqual([
       'no online worker has the handler resize',
     ]);
+    expect(message({ task: { kind: 'handler', handler: '1a2b3c4d', payload: '' }, labels: { name: '发信' } })).toEqual([
+      'no online worker has the handler 1a2b3c4d (for 发信)',
+    ]);
   });
 
   it('says that the workers are too old for a script, which starts once one is upgraded', () => {

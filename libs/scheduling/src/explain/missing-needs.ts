@@ -1,5 +1,5 @@
 import { unreachable } from '@synod/base';
-import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
+import type { JobSpec, WorkerRecord } from '@synod/jobs';
 import {
   coversQueue,
   ENGINE_PROBLEM_LABEL,
@@ -60,7 +60,7 @@ function missingTemplate(
 function missingOnWorkers(workers: readonly WorkerRecord[], spec: JobSpec): MissingNeeds {
   const { task, workerLabels, queue } = spec;
   const able = workers.filter((worker) => workerFits(worker, { task, workerLabels: {} }));
-  if (able.length === 0) return missingTask(task, flagsOf(labelsFor(spec)));
+  if (able.length === 0) return missingTask(spec, flagsOf(labelsFor(spec)));
   const features = Object.keys(workerLabels).flatMap((label) => featureOfLabel(label) ?? []);
   if (features.includes('containers') && !able.some(({ labels }) => supportsFeature(labels, 'containers'))) {
     return missingEngine(able, flagsOf(labelsFor(spec)));
@@ -182,7 +182,7 @@ function missingEngine(agents: readonly WorkerRecord[], flags: string): MissingN
   };
 }
 
-function missingTask(task: Task, flags: string): MissingNeeds {
+function missingTask({ task, labels }: JobSpec, flags: string): MissingNeeds {
   switch (task.kind) {
     case 'wait':
     case 'workflow':
@@ -190,11 +190,15 @@ function missingTask(task: Task, flags: string): MissingNeeds {
       return { message: 'no online worker runs commands', remedy: `start a worker agent${flags}` };
     case 'http':
       return { message: 'no online worker makes HTTP requests', remedy: `start a worker agent that does${flags}` };
-    case 'handler':
+    case 'handler': {
+      // A handler's name may be only a hash, as for a Celery task with a Chinese name. The label has the original.
+      const { name } = labels;
+      const purpose = name && name !== task.handler ? ` (for ${name})` : '';
       return {
-        message: `no online worker has the handler ${task.handler}`,
+        message: `no online worker has the handler ${task.handler}${purpose}`,
         remedy: `start a worker that registers the handler ${task.handler}${flags}`,
       };
+    }
     default:
       return unreachable(task);
   }
