@@ -51,6 +51,8 @@ def test_a_paused_key_waits_in_all_queues_of_its_limit(client: Client, name: str
     assert (key.ready, key.blocked_by, key.blocking_limit) == (2, "keyPaused", name)
     assert [(load.queue, load.ready) for load in key.queues] == [(queue, 1) for queue in queues]
     assert client.queues.get(queues[0]).limits == [name]
+    client.limits.set_key(name, "other", max_running=2)
+    assert [key.limit_key for key in client.limits.keys(name, paused=True).configured] == ["a/b c"]
 
     client.limits.resume_key(name, "a/b c")
     assert [client.wait(job_id).state for job_id in job_ids] == ["succeeded", "succeeded"]

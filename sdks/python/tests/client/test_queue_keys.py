@@ -60,6 +60,17 @@ def test_a_key_keeps_its_limits_and_its_timed_pause_until_it_is_reset(
     assert (key.limits, key.revision, key.paused_until) == ({}, 0, None)
 
 
+def test_a_list_of_paused_keys_leaves_out_other_keys_on_all_pages(
+    client: Client, queue: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("synod.client._sync.keys._PAGE_SIZE", 1)
+    client.queues.pause_key(queue, "a")
+    client.queues.set_key(queue, "b", max_running=2)
+    client.queues.pause_key(queue, "c", for_=timedelta(hours=1))
+
+    assert [key.limit_key for key in client.queues.keys(queue, paused=True).configured] == ["a", "c"]
+
+
 def test_the_asynchronous_client_lists_the_keys_of_all_pages(
     synod_cluster: LocalCluster, queue: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
