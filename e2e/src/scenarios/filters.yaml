@@ -143,10 +143,12 @@
     - submitMany:
         - { script: [{ value: Needle }] }
         - { script: [{ value: Needle }], handler: { secretPayload: true } }
-        - { workflow: { steps: [{ name: needles, job: { script: [] } }] } }
-      as: [open, secret, flow]
+        - { workflow: { steps: [{ name: needles, job: { script: [], description: 退款 } }] } }
+        - { script: [], description: 退款 }
+      as: [open, secret, flow, described]
     - wait: $open
     - { list: { text: NEEDLE }, expect: [$flow, $open] }
+    - { list: { text: 退款 }, expect: [$described, $flow] }
     - { list: { worker: nobody }, expect: [] }
 
 - name: a filter that a test client lacks is refused

@@ -38,7 +38,7 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
     .option('--worker <id>', 'only jobs that were assigned to this worker, even if they finished elsewhere')
     .option(
       '--text <text>',
-      'only jobs with this text in their command, handler, payload, URL, schedule, a label value, a step or an item',
+      'only jobs with this text in their command, handler, payload, URL, description, schedule, a label value, a step or an item',
     )
     .option('--child-jobs', 'select steps and array tasks in place of their workflows and arrays')
     .option('--awaiting-signal', 'select only the steps and jobs that are waiting for a signal')

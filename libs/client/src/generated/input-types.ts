@@ -551,9 +551,9 @@ export interface JobFilter {
   /** Only jobs that have all of these labels, with these values. */
   readonly labels?: Readonly<Record<string, string>>;
   /**
-   * Only jobs with this text in their command, handler, payload, URL, schedule or a label value. A workflow also
-   * matches by its steps' names, tasks, items and labels, and a child job by the items on the way to it.
-   * Case-insensitive. Secret values are never searched.
+   * Only jobs with this text in their command, handler, payload, URL, description, schedule or a label value. A
+   * workflow also matches by its steps' names, descriptions, tasks, items and labels, and a child job by the
+   * items on the way to it. Case-insensitive. Secret values are never searched.
    */
   readonly text?: string;
   /** Only jobs that this schedule submitted. */

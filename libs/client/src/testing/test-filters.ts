@@ -19,6 +19,7 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
       labels: spec.labels,
       uniqueKey: spec.uniqueKey,
       limitKey: spec.limitKey,
+      ...(spec.description && { description: spec.description }),
       ...(Number(spec.uniqueForMs) > 0 && { uniqueForMs: Number(spec.uniqueForMs) }),
       inputs: { date },
       // Only a search by text or handler needs this conversion.

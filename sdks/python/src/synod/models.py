@@ -1127,9 +1127,9 @@ class JobFilter(TypedDict, total=False):
     until: dt.datetime
     """Only jobs submitted before this time."""
     text: str
-    """Only jobs with this text in their command, handler, payload, URL, schedule or a label value. A
-    workflow also matches by its steps' names, tasks, items and labels, and a child job by the items on
-    the way to it. Case-insensitive. Secret values are never searched."""
+    """Only jobs with this text in their command, handler, payload, URL, description, schedule or a label
+    value. A workflow also matches by its steps' names, descriptions, tasks, items and labels, and a
+    child job by the items on the way to it. Case-insensitive. Secret values are never searched."""
     child_jobs: bool
     """If true, selects the steps and array tasks that workers run, in place of their workflows and arrays."""
     awaiting_signal: bool
@@ -1165,9 +1165,9 @@ class ListOptions(TypedDict, total=False):
     labels: Mapping[str, str]
     """Only jobs that have all of these labels, with these values."""
     text: str
-    """Only jobs with this text in their command, handler, payload, URL, schedule or a label value. A
-    workflow also matches by its steps' names, tasks, items and labels, and a child job by the items on
-    the way to it. Case-insensitive. Secret values are never searched."""
+    """Only jobs with this text in their command, handler, payload, URL, description, schedule or a label
+    value. A workflow also matches by its steps' names, descriptions, tasks, items and labels, and a
+    child job by the items on the way to it. Case-insensitive. Secret values are never searched."""
     schedule: str
     """Only jobs that this schedule submitted."""
     worker: str

@@ -28,7 +28,7 @@ export interface JobFilter {
   readonly prioritized?: boolean;
   /** Matches the jobs that have finished under a keep policy, or under their queue's limit on jobs. */
   readonly kept?: boolean;
-  /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
+  /** Matches jobs whose task, description, schedule id or label values contain this text. The text must be in lower case. */
   readonly text?: string;
   /** Whether an item on the way to a child job contains `text`. Only parents store items, so without this none matches. */
   readonly itemMatches?: (part: NonNullable<JobRecord['part']>) => boolean;
@@ -87,7 +87,16 @@ export function selectsFinishedJobs({ states }: Pick<JobFilter, 'states'>): bool
 export interface FilteredJob extends AttentionFields, Pick<JobRecord, 'submittedAtMs'> {
   readonly spec: Pick<
     JobRecord['spec'],
-    'queue' | 'labels' | 'task' | 'array' | 'inputs' | 'limitKey' | 'uniqueKey' | 'uniqueForMs' | 'priority'
+    | 'queue'
+    | 'labels'
+    | 'task'
+    | 'array'
+    | 'inputs'
+    | 'limitKey'
+    | 'uniqueKey'
+    | 'uniqueForMs'
+    | 'priority'
+    | 'description'
   >;
   readonly journal?: AttentionFields['journal'] & SignalWaitFields['journal'];
   readonly keptForMs?: number | undefined;

@@ -13,8 +13,8 @@ const PAYLOAD_DIGITS_PER_JOB = 256;
 const TRACE_ID = /[0-9a-f]{32}/;
 
 /**
- * Whether the job's schedule, step name, labels or task contain `text`, which must be in lower case. Trace labels are
- * searched only for a whole trace id, because their random digits would match a short text such as `42`.
+ * Whether the job's schedule, step name, description, labels or task contain `text`, which must be in lower case.
+ * Trace labels are searched only for a whole trace id, because their random digits would match a short text such as `42`.
  */
 export function containsText({ spec, firing, part }: FilteredJob, text: string): boolean {
   const contains = (value = ''): boolean => value.toLowerCase().includes(text);
@@ -23,8 +23,16 @@ export function containsText({ spec, firing, part }: FilteredJob, text: string):
   const taskContains = (task: Task): boolean =>
     task.kind === 'workflow' ? task.steps.some(stepContains) : textsOf(task).some(contains);
   const stepContains = ({ name, items = [], job }: Step): boolean =>
-    contains(name) || items.some(contains) || labelsContain(job.labels) || taskContains(job.task);
-  return [firing?.scheduleId, part?.step].some(contains) || labelsContain(spec.labels) || taskContains(spec.task);
+    contains(name) ||
+    items.some(contains) ||
+    contains(job.description) ||
+    labelsContain(job.labels) ||
+    taskContains(job.task);
+  return (
+    [firing?.scheduleId, part?.step, spec.description].some(contains) ||
+    labelsContain(spec.labels) ||
+    taskContains(spec.task)
+  );
 }
 
 /** Estimates the work of searching a task's text, as a number of ordinary jobs. Scans use it to yield in time. */
