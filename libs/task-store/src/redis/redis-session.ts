@@ -29,8 +29,8 @@ interface PendingCommand {
 }
 
 /**
- * One ioredis client, from its first connection until that connection fails, goes silent or is to a former master. All pending commands then
- * fail together, and none of them is sent later.
+ * One ioredis client. Its session ends when the connection fails or goes silent, or when the Sentinels replace the
+ * master. All pending commands then fail together, and none of them is sent later.
  */
 export class RedisSession {
   private readonly client: Redis | Cluster;
