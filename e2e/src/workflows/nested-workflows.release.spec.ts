@@ -185,7 +185,7 @@ it("the command line names an inner step's item, and says why an item's value do
   const cause = 'its item has no name';
   expect((await cluster.cli(['job', 'wait', jobId])).stderr).toContain(cause);
   expect((await succeeding('workflow', 'graph', jobId)).stdout).toContain(cause);
-  expect((await succeeding('jobs', '--parent', `${jobId}.each.0`)).stdout).toContain('"eu"');
+  expect((await succeeding('jobs', '--parent', `${jobId}.each.0`)).stdout).toContain('name=eu');
 });
 
 it('a nested fan-out finishes in a cluster that is restored from a backup of its middle', async () => {
