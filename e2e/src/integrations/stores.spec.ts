@@ -81,6 +81,23 @@ describeWithServers('cluster (3 coordinators) with Redis, memcached and ZooKeepe
     await until('its record', async () => (await inRedis()) > before || undefined);
   });
 
+  it('while Redis is silent, the status names it and jobs are listed; afterwards it gets what it missed', async () => {
+    const { client } = cluster;
+    const before = await inRedis();
+    redis.freeze();
+    try {
+      const { jobId } = await client.submit({ handler: { handler: 'nobody' }, queue: 'silence' });
+      await client.cancel(jobId);
+      await untilPasses('the silence to be reported', async () => expect(await problems()).toContain('taskStore'));
+      const listed: string[] = [];
+      for await (const job of client.list({ queue: 'silence' })) listed.push(job.jobId);
+      expect(listed).toEqual([jobId]);
+    } finally {
+      redis.thaw();
+    }
+    await until('its record', async () => (await inRedis()) > before || undefined);
+  });
+
   it('a deleted job leaves Redis with its children', async () => {
     const { client } = cluster;
     const before = await inRedis();

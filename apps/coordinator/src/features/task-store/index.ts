@@ -1,3 +1,4 @@
+import type { CancelTimer } from '@synod/base';
 import { parseJobId } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
 import { followOutboundTls } from '@synod/rpc';
@@ -37,6 +38,12 @@ export interface FinishedJobs {
   /** Removes jobs and their children from the task store. Rejects while that store is unreachable. */
   readonly deleteStored: (jobIds: readonly JobId[]) => Promise<void>;
 }
+
+/**
+ * How often each coordinator reads from Redis, whether or not it leads. It then knows of a silent server before a
+ * request needs it, and that request doesn't wait for the whole timeout.
+ */
+const PROBE_INTERVAL_MS = 2_000;
 
 /**
  * Creates the feature that copies finished jobs into an external Redis. Lookups fall back to that Redis for jobs that
@@ -104,6 +111,7 @@ export function taskStoreFeature(
   const mayBeStored = (jobId: JobId) => parseJobId(jobId) !== undefined && !view.deletions.has(jobId);
   const findJob: FindJob = async (jobId) =>
     (await kernel.findJob(jobId)) ?? (mayBeStored(jobId) ? shared.find(jobId) : undefined);
+  let cancelProbes: CancelTimer | undefined;
   return {
     rpcs: {},
     exports: {
@@ -118,7 +126,14 @@ export function taskStoreFeature(
     },
     leaderTasks: [feed, cleaner],
     status: () => ({ stores: [feed.status, cached && statusOfCache(cached)].filter((status) => status !== undefined) }),
-    stop: () => store.close(),
+    start: () => {
+      // The leader's feed reports an outage.
+      cancelProbes = timers.every(PROBE_INTERVAL_MS, () => void store.position().catch(() => undefined));
+    },
+    stop: () => {
+      cancelProbes?.();
+      return store.close();
+    },
   };
 }
 
