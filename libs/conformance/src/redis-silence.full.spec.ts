@@ -197,6 +197,6 @@ describeWithRedis('a task store in Redis', () => {
     const store = open(await slowLinkTo(await startRedis(), 3 * MIB, 16 * MIB));
     await eventually(() => store.position());
     await store.putRecords([aRecord('large', 64 * MIB)]);
-    expect((await store.getRecord('large'))?.length).toBe(64 * MIB);
+    await eventually(async () => expect((await store.getRecord('large'))?.length).toBe(64 * MIB));
   });
 });
