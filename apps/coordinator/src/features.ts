@@ -179,7 +179,7 @@ export function createFeatures(
   const schedules = kernel.createFeature('schedules', schedulesFeature, {
     gatherWebhookRefusals: webhooks.exports.gatherRefusals,
     propose,
-    findJob: ignoringStoreOutage(findJob),
+    findJob,
     finishedJobs: taskStore.exports.history,
   });
   const queues = kernel.createFeature('queues', queuesFeature, { propose, workers: workers.exports });

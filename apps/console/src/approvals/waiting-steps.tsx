@@ -19,7 +19,7 @@ const MAX_SHOWN_STEPS = 5;
 
 interface Props {
   readonly job: Job;
-  /** Whether the card stands among others, and so must say which job it is about. */
+  /** True if the card is in a list of several jobs. It then also shows the facts that identify its job. */
   readonly isListed?: boolean;
 }
 

@@ -10,7 +10,7 @@ export interface SearchedScopes {
   readonly incomplete: boolean;
 }
 
-/** Chooses where to search for the paused keys of these queues: in their limits, and then in the largest backlogs. */
+/** Chooses the named limits and queues to search for paused keys. Limits come first, then the queues with the most held jobs. */
 export function searchedScopes(queues: readonly Queue[], limits: readonly Limit[]): SearchedScopes {
   const mayHoldBack = ({ name, configuredKeys }: Limit) =>
     configuredKeys > 0 && queues.some((queue) => queue.limits.includes(name));

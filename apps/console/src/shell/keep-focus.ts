@@ -7,7 +7,7 @@ interface Place {
   readonly index: number;
 }
 
-/** The places of the element that last had the focus in the page, and of each of its ancestors, innermost first. */
+/** The position of the last focused element, followed by the position of each of its ancestors. */
 let trail: readonly Place[] = [];
 let focused: Element | undefined;
 

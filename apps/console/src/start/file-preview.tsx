@@ -26,7 +26,7 @@ export function FilePreview({ file, onSubmitted }: { file: CheckedFile; onSubmit
   const jobs = file.jobs.map((job) => withValues(job, parameters.values, parameters.edited));
   const submit = useWork(async () => onSubmitted(await submitFile({ ...file, jobs })));
   const shown = jobs.slice(0, MAX_SHOWN_JOBS);
-  // The plan fails while a parameter's value is invalid, which submitting reports.
+  // The preview request fails if a parameter's value is invalid. The user gets that error on submitting the file.
   const plan = useLivePost<JobPlan>('/v1/jobs:plan', useDebounced(shown.length > 0 ? { specs: shown } : undefined));
   const refusals = [...refusalsOf(file), ...plannedRefusals(file, plan.data)];
   return (

@@ -1,6 +1,5 @@
 import type { NodeId } from '@synod/consensus';
 import { describeError, RequestRefusedError } from '@synod/contracts';
-import { apiError } from '@synod/rpc';
 import { TaskStoreError } from '@synod/task-store';
 import type { StatusDescription } from '@synod/wire';
 import type { Kernel } from '../kernel/kernel.js';
@@ -8,6 +7,7 @@ import { whyLevelTooLow } from '../kernel/leadership/level-gate.js';
 import { reachesMajority } from '../kernel/member-status.js';
 import type { OwnStatus } from '../kernel/member-status.js';
 import { whyNoLeader } from '../kernel/replica/fitness.js';
+import { storeOutage } from './store-outage.js';
 import { explainUnknownJob } from './unknown-job.js';
 
 export interface LeadershipView extends Pick<OwnStatus, 'leader' | 'featureLevel' | 'replica' | 'nowMs'> {
@@ -36,7 +36,7 @@ export type DescribeError = (error: unknown) => StatusDescription | undefined;
 
 export function errorDescriber(kernel: Kernel): DescribeError {
   return (error) => {
-    if (error instanceof TaskStoreError && error.facts.code === 'unavailable') return describeStoreOutage(error);
+    if (error instanceof TaskStoreError && error.facts.code === 'unavailable') return storeOutage(error).facts;
     const status = describeRefusal(error, () => ({
       nodeId: kernel.identity.nodeId,
       leader: kernel.leadership.leader,
@@ -46,11 +46,6 @@ export function errorDescriber(kernel: Kernel): DescribeError {
     }));
     return status && explainUnknownJob(kernel, status);
   };
-}
-
-function describeStoreOutage({ message }: TaskStoreError): StatusDescription {
-  const advice = 'Try again when synod cluster status shows that it is back.';
-  return apiError('TASK_STORE_UNAVAILABLE', `The task store can't be used now (${message}). ${advice}`).facts;
 }
 
 /** The reason codes of the errors that may be mere symptoms of the cluster having no leader. */

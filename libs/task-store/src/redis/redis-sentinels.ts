@@ -9,7 +9,7 @@ import type { TlsForHost } from './redis-tls.js';
 
 /** The most Sentinels that are remembered besides those in the URL. */
 const MAX_DISCOVERED = 16;
-/** How often the Sentinels are asked whether the master in use is still theirs. */
+/** How often the Sentinels are asked for the master's address while a connection is open. */
 const WATCH_INTERVAL_MS = 5_000;
 
 /** Asks a group of Sentinels for the address of their master. */

@@ -17,7 +17,7 @@ it.concurrent.each([
   socket.write(greeting);
   try {
     expect(await outcome).toEqual({
-      error: expect.stringContaining('the mail server did not answer in time') as string,
+      error: expect.stringContaining('no answer in time') as string,
       isRefused: false,
     });
   } finally {

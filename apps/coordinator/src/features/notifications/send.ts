@@ -77,7 +77,7 @@ function reasonOf(error: SendError): string {
   const { name, message, cause } = error;
   if (error instanceof ProxyError) return message;
   if (name === 'TimeoutError') return `no answer within ${TIMEOUT_MS / 1_000} s`;
-  if (error.code === 'ETIMEDOUT') return `the mail server did not answer in time (${message})`;
+  if (error.code === 'ETIMEDOUT') return `no answer in time (${message})`;
   return cause?.message || cause?.code || message || name;
 }
 

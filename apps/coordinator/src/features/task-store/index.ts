@@ -18,7 +18,7 @@ import { StoreCleaner } from './store-cleaner.js';
 import { MAX_RECORD_BYTES } from './task-records.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
-export { ignoringStoreOutage } from './store-outage.js';
+export { ignoringStoreOutage } from './ignoring-store-outage.js';
 
 export interface TaskStoreOptions {
   /** The URL of the Redis that stores finished jobs, or undefined if there is no task store. */

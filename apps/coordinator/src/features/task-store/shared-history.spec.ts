@@ -4,8 +4,8 @@ import type { JobFilter, JobRecord } from '@synod/jobs';
 import { TaskStoreError } from '@synod/task-store';
 import { aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
+import { ignoringStoreOutage } from './ignoring-store-outage.js';
 import { SharedHistory } from './shared-history.js';
-import { ignoringStoreOutage } from './store-outage.js';
 
 /** Returns a function that pages, newest first, through the jobs that were created at these slots. */
 const pagesOf = (slots: readonly number[]) => {

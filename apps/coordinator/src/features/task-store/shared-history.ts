@@ -4,12 +4,12 @@ import { estimateBytes, listOrder, matchesFilter, selectsFinishedJobs } from '@s
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import { TaskStoreError } from '@synod/task-store';
 import type { TaskStore } from '@synod/task-store';
+import { storeOutage } from '../../api/store-outage.js';
 import type { HistoryHorizon, HorizonScope } from '../../kernel/history/history-horizons.js';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
 import { MAX_HELD_BYTES, READ_BATCH_BYTES } from '../../kernel/history/read-sizes.js';
 import type { CountLoaded } from '../../kernel/memory/read-memory.js';
-import { storeOutage } from './store-outage.js';
 
 export interface SharedHistoryModules {
   /** This coordinator's local history. */
@@ -58,7 +58,7 @@ export class SharedHistory {
       const bytes = await store.getRecord(jobId);
       return bytes === undefined ? undefined : decodeJobJson(bytes);
     } catch (error) {
-      if (error instanceof TaskStoreError && own.horizon() !== undefined) throw storeOutage(jobId, error);
+      if (error instanceof TaskStoreError && own.horizon() !== undefined) throw storeOutage(error);
       logger.warn({ error, jobId }, 'a job could not be looked for in the task store');
       return undefined;
     }

@@ -153,7 +153,7 @@ export class StoreCleaner implements LeaderTask {
     return true;
   }
 
-  /** Returns the notes that the current settings give a stored record, or none if the store has dropped the record. */
+  /** Computes a stored record's parent and due time under the current settings. Empty if the record is gone. */
   private notesOfRecord(bytes: Uint8Array | undefined): readonly RecordNote[] {
     return bytes === undefined ? [] : notesOf(decodeJobJson(bytes), this.modules.view, this.modules.lifetimes());
   }
