@@ -22,7 +22,7 @@ const LONGEST = [
   'e2e/src/pods/pods.spec.ts',
   'e2e/src/pods/pods.release.spec.ts',
   'e2e/src/pods/guide.release.spec.ts',
-  'e2e/src/manual/python.release.spec.ts',
+  'e2e/src/manual/python.spec.ts',
   'e2e/src/manual/airflow.spec.ts',
   'e2e/src/jobs/counts.spec.ts',
   'e2e/src/cli/terminal-text.spec.ts',

@@ -53,7 +53,7 @@ export const FOLLOWED = {
     'docs/operating/disaster.md',
     'docs/operating/upgrade.md',
   ],
-  'manual/python.release.spec.ts': [
+  'manual/python.spec.ts': [
     'docs/using/start-python.md',
     'docs/using/python.md',
     'docs/using/python-worker.md',
