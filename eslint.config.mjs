@@ -79,9 +79,9 @@ export default tseslint.config(
     },
   },
   {
-    // Only the state machine, the migrations and the simulator, which checks the state machine, meet old feature levels.
+    // Only the state machine and the migrations meet old feature levels.
     files: ['{apps,libs}/*/src/**/*.{ts,tsx}'],
-    ignores: [...TESTS, 'libs/jobs/**', 'libs/migrations/**', 'apps/simulator/**'],
+    ignores: [...TESTS, 'libs/jobs/**', 'libs/migrations/**'],
     plugins: { levels: { rules: { 'no-old-levels': noOldLevels } } },
     rules: { 'levels/no-old-levels': 'error' },
   },
@@ -171,7 +171,7 @@ export default tseslint.config(
   {
     // The simulator imports other apps, to run them inside its own process. nx normally forbids importing an app, so
     // each one must be allowed by name.
-    files: ['apps/simulator/**/*.ts'],
+    files: ['tools/simulator/**/*.ts'],
     rules: boundaries({ forTests: true, allow: ['@synod/coordinator', '@synod/worker-agent', '@synod/registry'] }),
   },
   {

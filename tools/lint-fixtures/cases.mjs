@@ -539,7 +539,7 @@ export const PASSING = [
   },
   {
     name: 'the simulator imports an app and the testkit',
-    as: 'apps/simulator/src/index.ts',
+    as: 'tools/simulator/src/index.ts',
     code: `import * as coordinator from '@synod/coordinator';\nimport * as testkit from '@synod/testkit';\nexport const x = [coordinator, testkit];\n`,
   },
   {

@@ -13,7 +13,7 @@ const MAPPED_PROJECTS: Readonly<Record<string, readonly string[]>> = {
   'apps/console': [''],
   'apps/coordinator': ['', 'kernel/', 'api/', 'features/'],
   'apps/registry': [''],
-  'apps/simulator': ['', 'consensus/', 'scheduler/'],
+  'tools/simulator': ['', 'consensus/', 'scheduler/'],
   'apps/worker-agent': ['', 'agent/', 'guard/', 'shared/'],
   'libs/jobs': ['', 'model/', 'services/', 'features/', 'features/durable-steps/'],
 };

@@ -6,15 +6,15 @@ const Sequencer = require('@jest/test-sequencer').default;
 
 /** The spec files that take more than about a minute. */
 const LONGEST = [
-  'apps/simulator/src/scheduler/all-features/all-features.full.spec.ts',
-  'apps/simulator/src/scheduler/writes/writes.full.spec.ts',
-  'apps/simulator/src/fuzzer/release.full.spec.ts',
+  'tools/simulator/src/scheduler/all-features/all-features.full.spec.ts',
+  'tools/simulator/src/scheduler/writes/writes.full.spec.ts',
+  'tools/simulator/src/fuzzer/release.full.spec.ts',
   'libs/jobs/src/record-declarations/declarations.full.spec.ts',
-  'apps/simulator/src/scheduler/durable/durable-steps.full.spec.ts',
-  'apps/simulator/src/scheduler/prefetch/prefetch.full.spec.ts',
-  'apps/simulator/src/scheduler/turns/turns.full.spec.ts',
-  'apps/simulator/src/scheduler/workflows.full.spec.ts',
-  'apps/simulator/src/scheduler/scheduler.full.spec.ts',
+  'tools/simulator/src/scheduler/durable/durable-steps.full.spec.ts',
+  'tools/simulator/src/scheduler/prefetch/prefetch.full.spec.ts',
+  'tools/simulator/src/scheduler/turns/turns.full.spec.ts',
+  'tools/simulator/src/scheduler/workflows.full.spec.ts',
+  'tools/simulator/src/scheduler/scheduler.full.spec.ts',
   'libs/conformance/src/external-node-stores.full.spec.ts',
   'e2e/src/worker-conformance/python.spec.ts',
   'e2e/src/durable-steps/durable-steps.spec.ts',

@@ -1,8 +1,8 @@
 // The entry point with which mutation testing simulates the consensus library alone. It is bundled with one deliberate
 // bug inserted.
-import { Checker } from '../../../apps/simulator/src/consensus/cluster/checker.ts';
-import { DurabilityChecker } from '../../../apps/simulator/src/consensus/cluster/durability.ts';
-import { consensusWorld } from '../../../apps/simulator/src/consensus/world.ts';
+import { Checker } from '../../simulator/src/consensus/cluster/checker.ts';
+import { DurabilityChecker } from '../../simulator/src/consensus/cluster/durability.ts';
+import { consensusWorld } from '../../simulator/src/consensus/world.ts';
 import { runSeeds } from './run-seeds.mjs';
 
 function disableInternalChecks() {

@@ -1,5 +1,5 @@
 // Runs random logs of the state machine's fuzzer, with the arguments and the output of `runSeeds`.
-import { runRandomLog } from '../../../apps/simulator/src/fuzzer/random-log.ts';
+import { runRandomLog } from '../../simulator/src/fuzzer/random-log.ts';
 
 export async function runLogs(options) {
   for (let seed = Number(process.argv[2]); seed <= Number(process.argv[3]); seed += 1) {

@@ -1,6 +1,6 @@
 // The main loop of every simulation driver: runs seeds in order until one fails, and prints each outcome as a line of
 // JSON.
-import { overridePlan } from '../../../apps/simulator/src/common/world.ts';
+import { overridePlan } from '../../simulator/src/common/world.ts';
 
 /**
  * Runs a simulation for each seed in the range given on the command line: FIRST LAST [faultFree].

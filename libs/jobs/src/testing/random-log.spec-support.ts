@@ -40,7 +40,7 @@ export const TIGHT_OPTIONS: Partial<JobsOptions> = {
 
 /**
  * The generators of commands, for tests that need varied states, such as those of checkpoints. A new command needs none:
- * it is the fuzzer in `apps/simulator` that must know every command.
+ * it is the fuzzer in `tools/simulator` that must know every command.
  */
 const GENERATORS: Partial<Generators<CommandType>> = {
   ...JOB_GENERATORS,
