@@ -1,13 +1,13 @@
 import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
-import { agentOrder } from './tools/eslint/agent-order.mjs';
-import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS } from './tools/eslint/client.mjs';
-import { coordinatorLayers } from './tools/eslint/coordinator-layers.mjs';
-import { noOldLevels } from './tools/eslint/feature-levels.mjs';
-import { NO_MOVES, NO_READING_OF_STOP_FLAGS, OWNERS_OF_STOP_FLAGS } from './tools/eslint/jobs-life-cycle.mjs';
-import { jobsOrder } from './tools/eslint/jobs-order.mjs';
-import { CORE_PROJECTS, depConstraints } from './tools/eslint/layers.mjs';
+import { agentOrder } from './tools/lint/eslint/agent-order.mjs';
+import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS } from './tools/lint/eslint/client.mjs';
+import { coordinatorLayers } from './tools/lint/eslint/coordinator-layers.mjs';
+import { noOldLevels } from './tools/lint/eslint/feature-levels.mjs';
+import { NO_MOVES, NO_READING_OF_STOP_FLAGS, OWNERS_OF_STOP_FLAGS } from './tools/lint/eslint/jobs-life-cycle.mjs';
+import { jobsOrder } from './tools/lint/eslint/jobs-order.mjs';
+import { CORE_PROJECTS, depConstraints } from './tools/lint/eslint/layers.mjs';
 import {
   CORE_GLOBALS,
   CORE_IMPORTS,
@@ -17,7 +17,7 @@ import {
   NO_EXPORT_STAR,
   NO_MARKUP_FROM_TEXT,
   NO_SQUEEZED_CODE,
-} from './tools/eslint/syntax.mjs';
+} from './tools/lint/eslint/syntax.mjs';
 
 const TS = ['**/*.ts', '**/*.tsx'];
 const TESTS = ['**/*.spec.ts', '**/*.spec-support.ts'];
@@ -52,7 +52,7 @@ export default tseslint.config(
       '.nx',
       '**/.synod*',
       'libs/wire/src/generated',
-      'tools/lint-fixtures',
+      'tools/lint/fixtures',
       '**/*.cjs',
     ],
   },
@@ -175,7 +175,7 @@ export default tseslint.config(
     rules: boundaries({ forTests: true, allow: ['@synod/coordinator', '@synod/worker-agent', '@synod/registry'] }),
   },
   {
-    files: ['e2e/src/harness/in-process-cli.ts'],
+    files: ['tools/e2e/src/harness/in-process-cli.ts'],
     rules: boundaries({ allow: ['@synod/cli'] }),
   },
 );

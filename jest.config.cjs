@@ -4,7 +4,7 @@ const { availableParallelism } = require('node:os');
 
 module.exports = {
   ...require('./jest.preset.cjs'),
-  roots: ['libs', 'apps', 'bench', 'chaos', 'tools'],
+  roots: ['libs', 'apps', 'tools/bench', 'tools/chaos', 'tools/simulator', 'tools/src'],
   testMatch: ['<rootDir>/**/src/**/*.spec.ts'],
   // The extra worker uses the time in which another one waits for a timer or for the disk.
   maxWorkers: availableParallelism() + 1,

@@ -53,7 +53,7 @@ module.exports = {
     // Preact is an ES module, which Jest can't load on Node 20. The console's tests render nothing, so plain signals
     // are enough.
     '^@preact/signals$': '@preact/signals-core',
-    '^@synod/e2e$': join(__dirname, 'e2e/src/index.ts'),
+    '^@synod/e2e$': join(__dirname, 'tools/e2e/src/index.ts'),
     '^@synod/client/bullmq/move$': join(__dirname, 'libs/client/src/bullmq-move.ts'),
     '^@synod/([^/]+)/([^/]+)$': join(__dirname, 'libs/$1/src/$2.ts'),
     '^@synod/([^/]+)$': [join(__dirname, 'libs/$1/src/index.ts'), join(__dirname, 'apps/$1/src/index.ts')],

@@ -13,7 +13,7 @@ FROM ${BASE_IMAGE} AS build
 WORKDIR /src
 COPY . .
 RUN npm ci --ignore-scripts
-RUN for app in cli coordinator worker-agent registry; do node tools/bundle.mjs "$app" || exit 1; done
+RUN for app in cli coordinator worker-agent registry; do node tools/build/bundle.mjs "$app" || exit 1; done
 
 FROM ${BASE_IMAGE} AS base
 LABEL org.opencontainers.image.licenses=Apache-2.0

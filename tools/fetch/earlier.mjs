@@ -12,6 +12,11 @@ import { ROOT, readJson } from '../lib/workspace.mjs';
 
 const APPS = ['coordinator', 'worker-agent', 'cli'];
 
+// Where each script is in `tools`: first today's path, and then that of the commits up to 0.8.
+const BUNDLE = ['build/bundle.mjs', 'bundle.mjs'];
+const PACK_PROGRAM = ['packaging/program.mjs', 'package.mjs'];
+const PACK_DEB = ['packaging/deb.mjs', 'package-deb.mjs'];
+
 const [commit, option] = process.argv.slice(2);
 const wantsDeb = option === '--deb';
 const lookup = spawnSync('git', ['rev-parse', '--verify', `${commit}^{commit}`], { cwd: ROOT, encoding: 'utf8' });
@@ -32,7 +37,7 @@ function build({ tree, work }) {
 }
 
 function buildApps(sources) {
-  for (const app of APPS) runTool(sources, 'bundle.mjs', app);
+  for (const app of APPS) runTool(sources, BUNDLE, app);
   bundleLibrary(sources, 'client.cjs', "export * from './index.ts';");
   // The backend gets a copy of BullMQ of its own, so that a test can use it beside the current backend.
   if (existsSync(join(sources, 'libs/client/src/bullmq.ts'))) {
@@ -55,14 +60,15 @@ function bundleLibrary(sources, file, contents) {
 }
 
 function buildDeb(sources) {
-  for (const app of PROGRAMS) runTool(sources, 'bundle.mjs', app);
-  runTool(sources, 'package.mjs', 'cli');
-  runTool(sources, 'package-deb.mjs');
+  for (const app of PROGRAMS) runTool(sources, BUNDLE, app);
+  runTool(sources, PACK_PROGRAM, 'cli');
+  runTool(sources, PACK_DEB);
   return join(sources, 'dist/packages');
 }
 
-function runTool(sources, tool, ...args) {
-  execFileSync(process.execPath, [join(sources, 'tools', tool), ...args], { stdio: 'pipe' });
+function runTool(sources, paths, ...args) {
+  const script = paths.map((path) => join(sources, 'tools', path)).find(existsSync);
+  execFileSync(process.execPath, [script, ...args], { stdio: 'pipe' });
 }
 
 /**

@@ -14,14 +14,12 @@ export const PYTHON_LIBRARIES = {
 };
 
 /** The servers, the command and the library as real programs: with TLS, the standby thread and durable steps. */
-const NODE_TESTS = {
-  'libs/client': [],
-  e2e: ['src/smoke', 'access/other-authority', 'workers/blocked-worker'],
-};
+const CLUSTER_SPECS = ['src/smoke', 'access/other-authority', 'workers/blocked-worker'];
+const NODE_TESTS = { 'libs/client': [], 'tools/e2e': CLUSTER_SPECS };
 
-const BUN_TESTS = { ...NODE_TESTS, e2e: [...NODE_TESTS.e2e, 'values/large-values.spec', 'integrations/bullmq'] };
-const MONITORING_TESTS = { e2e: ['manual/node-app'] };
-const BULLMQ_TESTS = { e2e: ['integrations/bullmq'] };
+const BUN_TESTS = { ...NODE_TESTS, 'tools/e2e': [...CLUSTER_SPECS, 'values/large-values.spec', 'integrations/bullmq'] };
+const MONITORING_TESTS = { 'tools/e2e': ['manual/node-app'] };
+const BULLMQ_TESTS = { 'tools/e2e': ['integrations/bullmq'] };
 
 /**
  * An environment has one of three forms:
@@ -36,7 +34,7 @@ const BULLMQ_TESTS = { e2e: ['integrations/bullmq'] };
 export const ENVIRONMENTS = {
   'node-20': { node: '20.19', jest: NODE_TESTS },
   // The short form for CI.
-  'node-20-clusters': { node: '20.19', jest: { e2e: NODE_TESTS.e2e } },
+  'node-20-clusters': { node: '20.19', jest: { 'tools/e2e': CLUSTER_SPECS } },
   'node-22': { node: '22', jest: NODE_TESTS },
   'node-24': { node: '24', jest: NODE_TESTS },
   'node-26': { node: '26', jest: NODE_TESTS },

@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
-import { NATIVE_PACKAGES } from '../lib/bundle-assets.mjs';
+import { NATIVE_PACKAGES } from '../build/bundle-assets.mjs';
 import { ROOT } from '../lib/workspace.mjs';
 
 /**

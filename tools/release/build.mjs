@@ -39,10 +39,11 @@ async function buildWheel() {
 }
 
 async function buildPackages() {
-  for (const app of PROGRAMS) await build(app, process.execPath, ['tools/bundle.mjs', app]);
-  for (const app of PROGRAMS) await build(`the package of ${app}`, process.execPath, ['tools/package.mjs', app]);
-  await build('the client library', process.execPath, ['tools/package-client.mjs']);
-  await build('the .deb', process.execPath, ['tools/package-deb.mjs', PARTIAL]);
+  for (const app of PROGRAMS) await build(app, process.execPath, ['tools/build/bundle.mjs', app]);
+  for (const app of PROGRAMS)
+    await build(`the package of ${app}`, process.execPath, ['tools/packaging/program.mjs', app]);
+  await build('the client library', process.execPath, ['tools/packaging/client/main.mjs']);
+  await build('the .deb', process.execPath, ['tools/packaging/deb.mjs', PARTIAL]);
   for (const name of [...PROGRAMS, 'client']) {
     const file = `synod-${name}-${VERSION}.tgz`;
     copyFileSync(join(ROOT, 'dist/packages', file), join(PARTIAL, file));

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { addedFieldsModule, compileProtos, frozenFieldsModule } from '../lib/added-fields.mjs';
+import { addedFieldsModule, compileProtos, frozenFieldsModule } from '../codegen/added-fields.mjs';
 import { baselineOf, frozenSeries } from '../lib/baselines.mjs';
 import { SERIES, VERSION, VERSION_COPIES, VERSION_FILE } from '../lib/version.mjs';
 import { projects, readJson, ROOT } from '../lib/workspace.mjs';

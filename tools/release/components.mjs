@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LICENCES_FILE, packagesIn } from '../lib/licences.mjs';
+import { LICENCES_FILE, packagesIn } from '../build/licences.mjs';
 import { PROGRAMS } from '../lib/packing.mjs';
 import { VERSION } from '../lib/version.mjs';
 import { readJson, ROOT } from '../lib/workspace.mjs';

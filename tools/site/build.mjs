@@ -4,7 +4,7 @@ import { copyFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { join, resolve } from 'node:path';
 import { cached, causeOf } from '../lib/cache.mjs';
 import { install, run } from '../lib/ensure.mjs';
-import { joinLicences, LICENCES_FILE, licencesOf, pythonLicenceOf } from '../lib/licences.mjs';
+import { joinLicences, LICENCES_FILE, licencesOf, pythonLicenceOf } from '../build/licences.mjs';
 import { VERSION } from '../lib/version.mjs';
 import { ROOT } from '../lib/workspace.mjs';
 import { findPython } from '../fetch/python.mjs';

@@ -17,7 +17,7 @@ describe('generated wire and client types', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('are what `npm run codegen` makes of proto/ today', () => {
-    execFileSync(process.execPath, [join(ROOT, 'tools/codegen.mjs'), '--out', folder], { stdio: 'pipe' });
+    execFileSync(process.execPath, [join(ROOT, 'tools/codegen/main.mjs'), '--out', folder], { stdio: 'pipe' });
 
     for (const generated of [
       'libs/wire/src/generated',

@@ -15,7 +15,7 @@ describe('lint', () => {
   let report: Report;
 
   beforeAll(() => {
-    const output = execFileSync(process.execPath, [join(__dirname, '../lint-cases.mjs')], {
+    const output = execFileSync(process.execPath, [join(__dirname, '../lint/run-cases.mjs')], {
       encoding: 'utf8',
       env: { ...process.env, NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false' },
       maxBuffer: 64 * 1024 * 1024,

@@ -1,7 +1,7 @@
 // The architecture page and the READMEs tell a contributor where code is. These tests keep the paths in them true.
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 
 const ROOT = join(__dirname, '../..');
 const COORDINATOR = 'apps/coordinator/src/';
@@ -97,8 +97,11 @@ it.each(Object.entries(MAPPED_PROJECTS))('the README of %s names every folder', 
   expect(missing).toEqual([]);
 });
 
-it('the README of tools names every script and folder at its top', () => {
+it('the README of tools names every folder at its top', () => {
   const named = codeWords('tools/README.md').map((word) => word.split('/')[0]);
-  const scripts = FILES.filter((file) => /^tools\/[^/]+\.mjs$/.test(file)).map((file) => basename(file));
-  expect([...scripts, ...subfolders('tools/')].filter((name) => !named.includes(name))).toEqual([]);
+  expect(subfolders('tools/').filter((name) => !named.includes(name))).toEqual([]);
+});
+
+it('every script of tools is in a folder', () => {
+  expect(FILES.filter((file) => /^tools\/[^/]+\.mjs$/.test(file))).toEqual([]);
 });

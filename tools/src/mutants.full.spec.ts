@@ -189,7 +189,7 @@ describe('a report', () => {
 
 describe('npm run mutants', () => {
   const run = (...args: string[]): { status: number | null; output: string } => {
-    const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/mutants.mjs'), ...args], {
+    const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/mutants/main.mjs'), ...args], {
       encoding: 'utf8',
       cwd: ROOT,
     });

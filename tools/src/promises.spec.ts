@@ -27,11 +27,11 @@ function targetsInCi(): string[] {
 
 /** Asks jest which end-to-end specs these targets run. */
 function endToEndSpecsOf(targets: readonly string[]): string[] {
-  const { nx } = JSON.parse(read('e2e/package.json')) as { nx: { targets: Record<string, { command: string }> } };
+  const { nx } = JSON.parse(read('tools/e2e/package.json')) as { nx: { targets: Record<string, { command: string }> } };
   const env = { ...process.env, PATH: [join(ROOT, 'node_modules/.bin'), process.env['PATH']].join(delimiter) };
   return targets
     .flatMap((target) => nx.targets[target]?.command.replace(/--outputFile=\S+/, '') ?? [])
-    .map((command) => execSync(`${command} --listTests`, { cwd: join(ROOT, 'e2e'), env, encoding: 'utf8' }))
+    .map((command) => execSync(`${command} --listTests`, { cwd: join(ROOT, 'tools/e2e'), env, encoding: 'utf8' }))
     .flatMap((output) => JSON.parse(output) as string[])
     .map((path) => relative(ROOT, path));
 }

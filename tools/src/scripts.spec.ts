@@ -24,7 +24,7 @@ describe('npm start', () => {
     ['darwin', 0, ''],
   ])('on %s, its first command exits with %i', (platform, status, stderr) => {
     const pretend = `data:text/javascript,Object.defineProperty(process, 'platform', { value: '${platform}' })`;
-    const run = spawnSync(process.execPath, ['--import', pretend, join(TOOLS, 'refuse-windows.mjs')], {
+    const run = spawnSync(process.execPath, ['--import', pretend, join(TOOLS, 'start/refuse-windows.mjs')], {
       encoding: 'utf8',
     });
     expect(run).toMatchObject({ status, stderr });
@@ -33,7 +33,7 @@ describe('npm start', () => {
   it('runs its first job without the address and the credentials of another cluster', () => {
     const other = { SYNOD_ADDRESS: 'a:7401', SYNOD_TOKEN: 't', SYNOD_IDENTITY_TOKEN_FILE: 'f', SYNOD_CONTEXT: 'work' };
     const env = JSON.stringify({ ...other, SYNOD_LOCAL_DIR: '/local' });
-    expect(evaluate('lib/own-cluster.mjs', `it.ownClusterEnv('127.0.0.1:7401', ${env})`).result).toEqual({
+    expect(evaluate('start/own-cluster.mjs', `it.ownClusterEnv('127.0.0.1:7401', ${env})`).result).toEqual({
       SYNOD_ADDRESS: '127.0.0.1:7401',
       SYNOD_LOCAL_DIR: '/local',
     });
@@ -46,7 +46,7 @@ describe('a bundle that is given a code cache', () => {
   afterAll(() => rmSync(folder, { recursive: true }));
   const cached = (source: string) => {
     writeFileSync(entry, source);
-    return evaluate('lib/bundle-code-cache.mjs', `it.addCodeCache(${JSON.stringify(entry)})`);
+    return evaluate('build/bundle-code-cache.mjs', `it.addCodeCache(${JSON.stringify(entry)})`);
   };
 
   it('is ASCII, and does what it did', () => {
@@ -96,7 +96,10 @@ describe('the prepare script', () => {
 
   it('Yarn 1 is refused, and told to use the tarballs', () => {
     const env = { npm_config_user_agent: 'yarn/1.22.22 npm/? node/v24.0.0' };
-    const { status, stderr } = spawnSync(process.execPath, [join(TOOLS, 'prepare.mjs')], { encoding: 'utf8', env });
+    const { status, stderr } = spawnSync(process.execPath, [join(TOOLS, 'packaging/prepare.mjs')], {
+      encoding: 'utf8',
+      env,
+    });
     expect(status).toBe(1);
     expect(stderr).toContain('tarballs');
   });

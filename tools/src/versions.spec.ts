@@ -64,7 +64,7 @@ describe("the manual's table of supported versions", () => {
 
   it("starts at the OpenTelemetry that the client's package accepts", () => {
     const oldest = ranges['@opentelemetry/api']?.oldest;
-    expect(read('tools/package-client.mjs')).toContain(`'@opentelemetry/api': '^${oldest}.0'`);
+    expect(read('tools/packaging/client/main.mjs')).toContain(`'@opentelemetry/api': '^${oldest}.0'`);
   });
 
   it('starts at the versions that pyproject.toml requires', () => {

@@ -26,6 +26,7 @@ export const TIERS = {
     { name: 'packages, deployments and older releases', targets: ['e2e-release'] },
     { name: 'the oldest and the newest supported versions', targets: ['matrix-release'] },
     { name: 'long simulations', targets: ['test-release', 'simulate-release'] },
+    { name: 'real clusters under injected faults', targets: ['chaos-release'] },
     { name: 'all mutants', targets: ['mutants-all'] },
     { name: 'property tests with a new seed', targets: ['properties-release'] },
     { name: 'random logs with new seeds', targets: ['fuzz-release'] },

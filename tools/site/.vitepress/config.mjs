@@ -1,6 +1,6 @@
 // VitePress's settings. build.mjs runs VitePress, and passes what differs between builds in SYNOD_SITE.
 import { join, relative } from 'node:path';
-import { LICENCES_FILE, licencesOf } from '../../lib/licences.mjs';
+import { LICENCES_FILE, licencesOf } from '../../build/licences.mjs';
 import { VERSION } from '../../lib/version.mjs';
 import { ROOT } from '../../lib/workspace.mjs';
 import { githubMarkdown, slugify } from '../markdown.mjs';

@@ -1,7 +1,7 @@
 import { duration, localTime, localTimeMs } from './times.js';
 
 // These tests don't cover formatting in the user's time zone, because a process can have only one zone. That is tested
-// with separate processes in e2e/src/cli/command-line.spec.ts.
+// with separate processes in tools/e2e/src/cli/command-line.spec.ts.
 describe('times', () => {
   it('have the same width, with and without milliseconds', () => {
     const noon = new Date(2026, 10, 25, 12, 0, 0, 7).getTime();

@@ -1,4 +1,4 @@
-// A job's whole life. `docs/internals/life-cycle.md` is generated from this file, with `node tools/configuration.mjs`.
+// A job's whole life. `docs/internals/life-cycle.md` is generated from this file, with `npm run reference`.
 // Tests, the simulator and the fuzzer assert every transition against it, and a transcript has to reach every row.
 import type { Cause, Phase } from '../model/records/jobs/phase.js';
 

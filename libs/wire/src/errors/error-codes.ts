@@ -16,7 +16,7 @@ import { VALUE_ERRORS } from './value-errors.js';
 import { WORKER_ERRORS } from './worker-errors.js';
 
 /**
- * Every error code of the gRPC and HTTP APIs. After a change, run `node tools/configuration.mjs`, which generates
+ * Every error code of the gRPC and HTTP APIs. After a change, run `npm run reference`, which generates
  * docs/reference/errors.md. A released code keeps its name and its statuses.
  */
 const DECLARED = {

@@ -1,4 +1,4 @@
-"""How a test client runs races. The rules that a cluster shares are in e2e/src/scenarios."""
+"""How a test client runs races. The rules that a cluster shares are in tools/e2e/src/scenarios."""
 
 import asyncio
 from datetime import timedelta

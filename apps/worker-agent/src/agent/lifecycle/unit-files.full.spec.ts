@@ -1,4 +1,4 @@
-// The units run under real systemd in e2e/src/hosts.
+// The units run under real systemd in tools/e2e/src/hosts.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Written by `node tools/configuration.mjs` from the options of the programs. Change those, not this file.
+// Written by `npm run reference` from the options of the programs. Change those, not this file.
 
 /** The environment variable of each option of a coordinator or an agent. */
 export const OPTION_VARIABLES: ReadonlySet<string> = new Set([

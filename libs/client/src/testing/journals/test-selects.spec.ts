@@ -1,4 +1,4 @@
-// The rules that a cluster shares are in e2e/src/scenarios. These tests cover what only a test client does.
+// The rules that a cluster shares are in tools/e2e/src/scenarios. These tests cover what only a test client does.
 import { resultOf } from '../../jobs/job-result.js';
 import { TestClient, type TestClientOptions } from '../../testing.js';
 import { defineHandler } from '../../worker/handlers/define-handler.js';
