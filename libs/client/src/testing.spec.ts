@@ -143,6 +143,18 @@ describe('a test client, like a cluster,', () => {
     },
   );
 
+  it('masks a secret payload in the log and in the error', async () => {
+    const login = defineHandler<{ password: string }>('login', { secretPayload: true });
+    const handler = login.handler(({ payload, log }) => {
+      log(`trying ${payload.password}`);
+      throw new Error(`${payload.password} is wrong`);
+    });
+    const client = new TestClient({ handlers: [handler] });
+    const { attempts } = await client.wait((await client.submit(login.job({ password: 'hunter2' }))).jobId);
+    expect(attempts).toMatchObject([{ message: '[synod:secret] is wrong' }]);
+    expect(Buffer.from(attempts[0]?.stdoutTail ?? []).toString()).toBe('trying [synod:secret]\n');
+  });
+
   it('refuses a whole submission in which a unique key would merge the jobs of two handlers', async () => {
     const client = new TestClient();
     const key = { uniqueKey: 'user-7', delayMs: 60_000 };
