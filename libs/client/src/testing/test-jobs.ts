@@ -629,7 +629,7 @@ export class TestJobs {
       this.find(nextId).failedJob = this.find(jobId);
       this.begin(nextId);
     }
-    if (place !== undefined) this.parents.advance(place.parent);
+    if (place !== undefined) this.parents.childFinished(place.parent, found);
     this.passTurn(found);
     for (const waiting of this.withKeyOf(spec)) this.startIfFree(waiting.job.jobId);
   }

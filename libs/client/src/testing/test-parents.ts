@@ -18,8 +18,17 @@ export interface ChildJobs {
   finish(jobId: string, state: FinalState): void;
 }
 
+/** How far an unfinished parent has come. With this, the end of one task needs no look at all other tasks of its array. */
+interface Progress {
+  readonly unfinished: Set<TestJob>;
+  /** Those of the unfinished child jobs that have not started. */
+  readonly waiting: Set<TestJob>;
+  failed: number;
+}
+
 /** Runs the workflows and arrays of a test client, by the rules of a cluster. */
 export class TestParents {
+  private readonly progress = new Map<TestJob, Progress>();
   /** The parents to look at. A handler that doesn't await finishes at once, so recursion could get too deep. */
   private readonly changed = new Set<TestJob>();
   private isAdvancing = false;
@@ -35,10 +44,20 @@ export class TestParents {
       : Array.from({ length: items?.length ?? spec.array?.size ?? 0 }, (_, index) =>
           this.addChild(taskSpec(spec), { parent, index, item: items?.[index] }),
         );
+    this.progress.set(parent, { unfinished: new Set(parent.children), waiting: new Set(parent.children), failed: 0 });
     for (const child of parent.children) {
       if (items === undefined || child.place?.item !== undefined) continue;
       this.finishWithoutRunning(child, { state: 'skipped', reason: 'its item has no result in the earlier step' });
     }
+    this.advance(parent);
+  }
+
+  childFinished(parent: TestJob, child: TestJob): void {
+    const progress = this.progress.get(parent);
+    if (progress === undefined) return;
+    progress.unfinished.delete(child);
+    progress.waiting.delete(child);
+    if (stateOf(child) === 'failed') progress.failed += 1;
     this.advance(parent);
   }
 
@@ -50,7 +69,8 @@ export class TestParents {
     try {
       for (const next of this.changed) {
         this.changed.delete(next);
-        if (!hasFinished(next)) this.advanceOnce(next);
+        const progress = this.progress.get(next);
+        if (progress !== undefined) this.advanceOnce(next, progress);
       }
     } finally {
       this.isAdvancing = false;
@@ -65,28 +85,29 @@ export class TestParents {
     return child;
   }
 
-  private advanceOnce(parent: TestJob): void {
-    const { spec, job, children = [] } = parent;
+  private advanceOnce(parent: TestJob, { unfinished, waiting, failed }: Progress): void {
+    const { spec, job } = parent;
     const maxRunning = spec.array?.maxRunning || Infinity;
-    const maxFailed = spec.array?.maxFailed || Infinity;
-    let running = children.filter((child) => stateOf(child) === 'running').length;
-    const hasFailed = children.filter((child) => stateOf(child) === 'failed').length >= maxFailed;
-    const isStopping = job.cancelRequested === true || hasFailed;
-    for (const child of children) {
-      const isCancelled = parent.isForced ? child.isForced : child.job.cancelRequested;
-      if (hasFinished(child) || isCancelled) continue;
-      if (isStopping && !child.place?.step?.always) {
-        this.jobs.cancel(
-          child.job.jobId,
-          `${job.jobId} ${hasFailed ? 'has failed' : 'was cancelled'}`,
-          parent.isForced,
-        );
-      } else if (!hasStarted(child) && running < maxRunning) {
-        running += 1;
-        this.startIfDue(child);
-      }
+    const hasFailed = failed >= (spec.array?.maxFailed || Infinity);
+    if (hasFailed) this.cancelChildren(parent, unfinished, `${job.jobId} has failed`);
+    else if (job.cancelRequested) this.cancelChildren(parent, unfinished, `${job.jobId} was cancelled`);
+    let running = unfinished.size - waiting.size;
+    for (const child of waiting) {
+      if (running >= maxRunning) break;
+      running += 1;
+      this.startIfDue(child);
+      if (hasStarted(child)) waiting.delete(child);
     }
-    if (children.every(hasFinished)) this.jobs.finish(job.jobId, finalStateOf(parent));
+    if (unfinished.size > 0) return;
+    this.progress.delete(parent);
+    this.jobs.finish(job.jobId, finalStateOf(parent));
+  }
+
+  private cancelChildren({ isForced }: TestJob, children: Iterable<TestJob>, reason: string): void {
+    for (const child of children) {
+      const isCancelled = isForced ? child.isForced : child.job.cancelRequested;
+      if (!isCancelled && !child.place?.step?.always) this.jobs.cancel(child.job.jobId, reason, isForced);
+    }
   }
 
   private startIfDue(child: TestJob): void {
