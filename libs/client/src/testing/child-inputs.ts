@@ -1,10 +1,8 @@
 import type { WirePartInput } from '@synod/wire';
-import { parseResult } from '../jobs/job-result.js';
-import { isObject } from '../values/plain.js';
-import { writeJson } from '../values/write-json.js';
 import { asJson } from '../worker/stored-values/stored-inputs.js';
 import { allowsFailedItems, hasItems, hasSucceeded, outcomesText } from './allowed-failures.js';
 import { needsOf } from './check-workflow.js';
+import { clusterRules } from './cluster-rules.js';
 import { hasFinished, inputsOf, type TestJob } from './test-job.js';
 
 /** Returns the steps that a step directly depends on, each with the outcome that is needed. */
@@ -98,36 +96,17 @@ export function readItems(step: TestJob, forEach: string): readonly (string | un
     return item !== undefined && !hasSucceeded(item);
   };
   if (hasFailed(Number(path[0]))) return { state: 'skipped', reason: `${source}.${path[0]} has no result` };
-  let value: unknown =
-    earlier === undefined
-      ? Object.fromEntries(inputsOf(step).params.map((parameter) => [parameter.name, parameter.value]))
-      : (parseResult(resultText(earlier)) ?? null);
-  for (const key of path) {
-    const outer = opened(value);
-    value = isObject(outer) && Object.hasOwn(outer, key) ? outer[key] : undefined;
-  }
+  const json = earlier === undefined ? parametersText(step) : asJson(resultText(earlier));
+  const value = clusterRules.valueAt(json, path);
   if (value === undefined) return { state: 'failed', reason: `the result of ${source} has no ${path.join('.')}` };
-  const items = itemsOf(opened(value));
+  const items = clusterRules.itemsOf(value);
   if (items === undefined) return { state: 'failed', reason: `${forEach} is no list` };
   if (path.length > 0) return items;
   const withGaps = items.map((item, index) => (hasFailed(index) ? undefined : item));
   return withGaps.some((item) => item !== undefined) ? withGaps : [];
 }
 
-/** A path also leads into a string that holds JSON. */
-function opened(value: unknown): unknown {
-  return typeof value === 'string' ? (parseResult(value.trim()) ?? null) : value;
-}
-
-function itemsOf(list: unknown): readonly string[] | undefined {
-  if (Array.isArray(list)) return list.map(itemText);
-  if (list === null) return [];
-  if (isObject(list)) return undefined;
-  return itemText(list)
-    .split(/\r?\n/)
-    .filter((line) => line !== '');
-}
-
-function itemText(item: unknown): string {
-  return typeof item === 'string' ? item : writeJson(item, 'item').text;
+/** Returns the parameters of a step's run as a JSON object. */
+function parametersText(step: TestJob): string {
+  return JSON.stringify(Object.fromEntries(inputsOf(step).params.map(({ name, value }) => [name, value])));
 }

@@ -22,11 +22,13 @@ import {
 import { CronError, dateAt, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
 import {
   expiryMs,
+  itemsOf,
   keyFromItem,
   keyFromParameters,
   matchesFilter,
   notBeforeMs,
   takesKeyFromItem,
+  valueAt,
   withoutTraceContext,
   type ScheduleSpec,
 } from '@synod/jobs';
@@ -46,6 +48,7 @@ export const clusterRules = {
   dateAt,
   deleteJobsFromWire,
   expiryMs,
+  itemsOf,
   jobSpecFromWire,
   jobStates,
   keyFromItem,
@@ -59,6 +62,7 @@ export const clusterRules = {
   submitJobsFromWire,
   takesKeyFromItem,
   triggerScheduleFromWire,
+  valueAt,
   waitReasons,
   withoutTraceContext,
 };

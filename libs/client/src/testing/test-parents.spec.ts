@@ -115,6 +115,20 @@ describe('a test client with workflows and arrays', () => {
     expect(parts?.steps.map((step) => step.state)).toEqual(['succeeded', 'succeeded', 'failed']);
   });
 
+  it('reads the items of forEach as a cluster does, with numbers as written and the length of a list', async () => {
+    const item = defineHandler<undefined, string | undefined>('item');
+    const client = new TestClient({
+      handlers: [echo.handler(({ payload }) => payload), item.handler((context) => context.item)],
+    });
+    const flow = workflow()
+      .step('list', echo.job({ body: '[12345678901234567890, 1.50]', rows: ['a', 'b', 'c'] }))
+      .step('numbers', item.job(), { forEach: 'list.body' })
+      .step('size', item.job(), { forEach: 'list.rows.length' });
+    const { jobId } = await client.submit(flow.job());
+    await expect(flow.result(client, jobId, 'numbers')).resolves.toEqual(['12345678901234567890', '1.50']);
+    await expect(flow.result(client, jobId, 'size')).resolves.toEqual(['3']);
+  });
+
   const first = workflow().step('a', echo.job());
   it.each<[string, JobSpec, string]>([
     ['a condition', first.step('b', echo.job(), { when: 'a == 1' }).job(), 'unimplemented'],
