@@ -2,7 +2,7 @@ import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
 import { agentOrder } from './tools/lint/eslint/agent-order.mjs';
-import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS } from './tools/lint/eslint/client.mjs';
+import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS, TEST_CLIENT_IMPORTS } from './tools/lint/eslint/client.mjs';
 import { coordinatorLayers } from './tools/lint/eslint/coordinator-layers.mjs';
 import { noOldLevels } from './tools/lint/eslint/feature-levels.mjs';
 import { NO_MOVES, NO_READING_OF_STOP_FLAGS, OWNERS_OF_STOP_FLAGS } from './tools/lint/eslint/jobs-life-cycle.mjs';
@@ -145,13 +145,26 @@ export default tseslint.config(
     files: ['libs/client/src/**/*.ts'],
     ignores: [...TESTS, 'libs/client/src/worker/safeguards/**', 'libs/client/src/real-time/**'],
     rules: {
-      'no-restricted-imports': ['error', { paths: RUNTIME_IMPORTS, patterns: [SAFEGUARD_IMPORTS] }],
+      'no-restricted-imports': [
+        'error',
+        { paths: RUNTIME_IMPORTS, patterns: [SAFEGUARD_IMPORTS, TEST_CLIENT_IMPORTS] },
+      ],
       'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, ...RUNTIME_SYNTAX],
     },
   },
   {
-    // These files assemble the worker, the test client and the package.
-    files: ['libs/client/src/{worker/worker,testing,index}.ts'],
+    // These files assemble the worker and the package.
+    files: ['libs/client/src/{worker/worker,index}.ts'],
+    rules: { 'no-restricted-imports': ['error', { paths: RUNTIME_IMPORTS, patterns: [TEST_CLIENT_IMPORTS] }] },
+  },
+  {
+    files: ['libs/client/src/{worker/safeguards,real-time}/**/*.ts'],
+    ignores: TESTS,
+    rules: { 'no-restricted-imports': ['error', { patterns: [TEST_CLIENT_IMPORTS] }] },
+  },
+  {
+    // This file assembles the test client.
+    files: ['libs/client/src/testing.ts'],
     rules: { 'no-restricted-imports': ['error', { paths: RUNTIME_IMPORTS }] },
   },
   {

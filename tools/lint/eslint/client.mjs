@@ -1,4 +1,4 @@
-// Lists for the `no-restricted-*` rules that keep the client library's safeguards apart from the rest of it.
+// Lists for the `no-restricted-*` rules that keep the client library's safeguards and its test client apart from the rest.
 
 const ONLY_IN_SAFEGUARDS = 'Only worker/safeguards/ may watch or patch the runtime: make this a safeguard with a rule.';
 
@@ -33,6 +33,11 @@ export const RUNTIME_IMPORTS = ['node:', ''].flatMap((prefix) => [
 export const SAFEGUARD_IMPORTS = {
   regex: '(^|/)safeguards/',
   message: 'Only the files that assemble a worker import safeguards. Announce an event of core/safeguard.ts instead.',
+};
+
+export const TEST_CLIENT_IMPORTS = {
+  regex: '(^|/)testing(/|\\.js$|$)',
+  message: "Only the entry point `testing` loads the coordinator's code that the test client needs (ADR 0093).",
 };
 
 /** Matches the names of global objects and of classes. */
