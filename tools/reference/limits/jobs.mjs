@@ -108,6 +108,10 @@ export const JOBS = [
         'Restarts of a job in the TypeScript test client',
         count('libs/client/src/testing/test-snooze.ts', 'MAX_RESTARTS'),
       ],
+      [
+        'Tasks of an array in the TypeScript test client',
+        count('libs/client/src/testing/check-workflow.ts', 'MAX_ARRAY_SIZE'),
+      ],
     ],
   },
   {
