@@ -6,6 +6,7 @@ import { DISASTER_MUTANTS } from './catalogue/disasters.mjs';
 import { DURABLE_STEP_MUTANTS } from './catalogue/durable-steps.mjs';
 import { FAIR_SHARE_MUTANTS } from './catalogue/fair-share.mjs';
 import { FEATURE_LEVEL_MUTANTS } from './catalogue/feature-levels.mjs';
+import { KEY_LIMIT_MUTANTS } from './catalogue/key-limits.mjs';
 import { KEY_SETTINGS_MUTANTS } from './catalogue/key-settings.mjs';
 import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';
 import { LEASE_MUTANTS } from './catalogue/leases.mjs';
@@ -43,6 +44,7 @@ import { STOPPED_HANDLER_MUTANTS } from './catalogue/stopped-handlers.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
 import { STORED_PACK_MUTANTS } from './catalogue/stored-packs.mjs';
 import { STREAM_MUTANTS } from './catalogue/streams.mjs';
+import { TURN_MUTANTS } from './catalogue/turns.mjs';
 import { UNIQUE_JOB_MUTANTS } from './catalogue/unique-jobs.mjs';
 import { VALUE_MUTANTS } from './catalogue/values.mjs';
 import { WRITE_MUTANTS } from './catalogue/writes.mjs';
@@ -57,6 +59,7 @@ export const MUTANTS = Object.freeze([
     ...READ_MUTANTS,
     ...LEASE_MUTANTS,
     ...SCHEDULE_MUTANTS,
+    ...TURN_MUTANTS,
     ...SESSION_MUTANTS,
     ...SNAPSHOT_MUTANTS,
     ...MEMBER_MUTANTS,
@@ -67,6 +70,7 @@ export const MUTANTS = Object.freeze([
     ...LIVENESS_MUTANTS,
     ...FAIR_SHARE_MUTANTS,
     ...FEATURE_LEVEL_MUTANTS,
+    ...KEY_LIMIT_MUTANTS,
     ...KEY_SETTINGS_MUTANTS,
     ...NAMED_LIMIT_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
