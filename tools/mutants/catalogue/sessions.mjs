@@ -3,9 +3,7 @@ import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
 const SESSIONS = 'libs/jobs/src/model/tables/client-sessions.ts';
-const IN_JOBS = [
-  tests('libs/jobs', 'client-sessions.spec', 'model(.full)?.spec', 'checkpoint.full.spec', 'recorded-log.spec'),
-];
+const IN_JOBS = [tests('libs/jobs', 'client-sessions.spec', 'checkpoint.full.spec', 'recorded-log.spec')];
 const QUIET_JOBS = [tests('libs/jobs', 'submit-jobs.spec', 'assign-jobs.spec', 'report-attempts.spec')];
 
 export const SESSION_MUTANTS = [

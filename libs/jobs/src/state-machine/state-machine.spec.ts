@@ -22,6 +22,21 @@ describe('state machine: entries', () => {
     expect(driver.machine.stateHash()).toBe(before);
   });
 
+  it('give the same replies and workers, whether each has one command or one has them all', () => {
+    const driver = new Driver();
+    const replies = [
+      driver.open(aWorker('w1')),
+      driver.open(aWorker('w2')),
+      driver.schedule('w1', 'draining', START_MS, 1),
+      driver.command({ type: 'closeWorker', workerId: 'w2', incarnation: 1, cause: 'lost' }),
+      driver.open(aWorker('w1', { incarnation: 2 })),
+      driver.open(aWorker('w1', { incarnation: 1 })),
+    ];
+    const merged = createJobsStateMachine();
+    expect(merged.apply(1, driver.log.flat()).replies).toEqual(replies);
+    expect(merged.workers()).toEqual(driver.machine.workers());
+  });
+
   it('never let time fall, whatever their stamps say', () => {
     const driver = new Driver();
     const first = driver.submitOne();
