@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { asRows, checkpointOf, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
-import { CommandGenerator, TIGHT_OPTIONS } from '../testing/random-log.spec-support.js';
+import { CommandGenerator, TIGHT_OPTIONS } from '../testing/generators/command-generator.spec-support.js';
 import type { StateRecord } from '../model/rows/state-record.js';
 import type { AttemptRecord, ExecTask } from '../model/records/jobs/job.js';
 import { JobsError } from '../record-declarations/jobs-error.js';

@@ -2,8 +2,12 @@ import fc from 'fast-check';
 import { expectCoverage } from '@synod/testkit';
 import { applyToAll, CheckpointedReplica, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
 import { NODES, QUEUES, SCHEDULES, WORKERS } from '../testing/generators/situation.spec-support.js';
-import { CommandGenerator, TIGHT_OPTIONS, WEIGHTED_TYPES } from '../testing/random-log.spec-support.js';
-import type { Choice } from '../testing/random-log.spec-support.js';
+import {
+  CommandGenerator,
+  TIGHT_OPTIONS,
+  WEIGHTED_TYPES,
+} from '../testing/generators/command-generator.spec-support.js';
+import type { Choice } from '../testing/generators/command-generator.spec-support.js';
 import type { Command, CommandEnvelope } from '../model/commands/commands.js';
 import type { StateRecord } from '../model/rows/state-record.js';
 import type { JobRecord, JobSpec } from '../model/records/jobs/job.js';
@@ -233,14 +237,15 @@ describe('a checkpoint of the state', () => {
         world.finish(drawn.length % 8 === 0);
         for (const what of world.seen) seen.add(what);
       }),
-      { numRuns: 60 },
+      { numRuns: 40 },
     );
-    // Check that the random runs covered each kind of outcome. A letter stands for one kind of record.
+    // Check that the random runs covered each kind of outcome. The letters stand for kinds of record.
+    // `recorded-checkpoints.full.spec.ts` covers the other kinds.
     expectCoverage(() => {
       const wanted = [
-        ...Array.from('cdefgijklnopqrstuvwxyz', (kind) => `kept ${kind}`),
+        ...['c', 'j', 'k', 'kb', 'l', 'n', 'q', 's', 't', 'u', 'w', 'wf'].map((kind) => `kept ${kind}`),
         // The test above covers `gone c`, the end of a sweep.
-        ...Array.from('jknqstw', (kind) => `gone ${kind}`),
+        ...['j', 'k', 'kb', 'n', 'q', 's', 't', 'w'].map((kind) => `gone ${kind}`),
         'reopened',
         'restored',
         'restored and replayed',

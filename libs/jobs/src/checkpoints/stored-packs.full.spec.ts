@@ -6,8 +6,12 @@ import type { StateRecord } from '../model/rows/state-record.js';
 import { isStoredPack, readStoredPack } from '../model/storage/stored-pack.js';
 import { createJobsStateMachine, restoreJobsStateMachine } from '../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
-import { asRows, checkpointOf, recordsOf, textOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
-import { CommandGenerator, TIGHT_OPTIONS, WEIGHTED_TYPES } from '../testing/random-log.spec-support.js';
+import { asRows, checkpointOf, derivedViewOf, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
+import {
+  CommandGenerator,
+  TIGHT_OPTIONS,
+  WEIGHTED_TYPES,
+} from '../testing/generators/command-generator.spec-support.js';
 
 /** Favours the commands that create waiting jobs of many kinds. */
 const TYPES = [
@@ -25,16 +29,6 @@ const step = fc.record({
 });
 const log = fc.array(step, { minLength: 60, maxLength: 160, size: 'max' });
 const ENTRIES_PER_RESTORE = 20;
-
-/** Serializes what queries return, including what is derived from the jobs and not part of the state hash. */
-function derivedViewOf(machine: CheckedJobsStateMachine): string {
-  const turns = Array.from(machine.readyClasses(), (readyClass) => [
-    readyClass.classKey,
-    machine.sharing.usage(readyClass.queue).lastServed,
-    Array.from(machine.sharing.lanes(readyClass), (lane) => [lane.turn, [...lane.jobs()]]),
-  ]);
-  return viewOf(machine) + textOf([turns, machine.queues(), machine.backlog(), machine.nextDueMs]);
-}
 
 function restored(original: CheckedJobsStateMachine, records: readonly StateRecord[]): CheckedJobsStateMachine {
   const machine = restoreJobsStateMachine(TIGHT_OPTIONS, original.appliedSlot, records, original.stateHash());

@@ -33,6 +33,11 @@ export function asRows(records: Iterable<StateRecord>): StateRecord[] {
   }));
 }
 
+/** Returns the letters that stand for a record's kind. */
+function kindOf(key: string): string {
+  return key.replace(/\/.*/, '');
+}
+
 function textOfChanges(changes: readonly StateChange[]): string {
   return changes.map(({ key, value }) => `${key} ${encoded(value)}`).join('\n');
 }
@@ -91,7 +96,7 @@ export class CheckpointedReplica {
     this.lastTakenText = textOfChanges(changes);
     for (const { key, value } of changes) {
       if (value !== undefined) this.checkpoint.set(key, encoded(value));
-      else if (this.checkpoint.delete(key)) this.count(`gone ${key.slice(0, 1)}`);
+      else if (this.checkpoint.delete(key)) this.count(`gone ${kindOf(key)}`);
       else throw new Error(`${key} is reported as deleted, but never existed`);
     }
     this.checkpointSlot = machine.appliedSlot;
@@ -120,7 +125,7 @@ export class CheckpointedReplica {
     const text = records.map((record) => `${record.key} ${this.inStoredForm(record)}`).join('\n');
     const keys = [...this.checkpoint.keys()].sort(compareText);
     expect(text).toBe(keys.map((key) => `${key} ${this.checkpoint.get(key) as string}`).join('\n'));
-    for (const { key } of records) this.count(`kept ${key.slice(0, 1)}`);
+    for (const { key } of records) this.count(`kept ${kindOf(key)}`);
   }
 
   /** Encodes a record. A page whose jobs were only packed or loaded since it was written is given as it is stored. */
@@ -164,6 +169,16 @@ export function viewOf(machine: CheckedJobsStateMachine): string {
     ready: ready.sort(([left], [right]) => compareText(left, right)),
     readyCount: machine.readyCount(),
   });
+}
+
+/** Serializes what queries return, including what is derived from the jobs and not part of the state hash. */
+export function derivedViewOf(machine: CheckedJobsStateMachine): string {
+  const turns = Array.from(machine.readyClasses(), (readyClass) => [
+    readyClass.classKey,
+    machine.sharing.usage(readyClass.queue).lastServed,
+    Array.from(machine.sharing.lanes(readyClass), (lane) => [lane.turn, [...lane.jobs()]]),
+  ]);
+  return viewOf(machine) + textOf([turns, machine.queues(), machine.backlog(), machine.nextDueMs]);
 }
 
 /** Applies the entry to every replica, and expects identical results. */

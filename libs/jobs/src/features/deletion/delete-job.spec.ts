@@ -1,7 +1,9 @@
 import type { Command } from '../../model/commands/commands.js';
-import type { InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { deletedJobOf } from '../../model/records/jobs/deletion.js';
+import type { DeleteJob } from '../../model/records/jobs/deletion.js';
+import type { InnerSpec, JobId, JobRecord, JobSpec } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
-import { deletionOf } from '../../testing/generators/deletions.spec-support.js';
+import { queuesOfSpec } from '../../model/records/workflows/step-graph.js';
 import { anEnd, aScheduleSpec, aSpec, refused, reported } from '../../testing/machine.spec-support.js';
 import { asRows } from '../../testing/checkpoint-replicas.spec-support.js';
 import { aNestedStep } from '../workflows/nested.spec-support.js';
@@ -9,6 +11,20 @@ import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflow
 
 const DELETED = { type: 'jobDeleted' };
 const SECRET = 'c2VjcmV0';
+
+/** Returns the command that deletes a job, without the parts that a coordinator looks up in other records. */
+function deletionOf(job: JobRecord): DeleteJob {
+  const { revision, spec, part, firing } = job;
+  return {
+    type: 'deleteJob',
+    ...deletedJobOf(job),
+    revision,
+    queues: queuesOfSpec(spec),
+    ancestorIds: part === undefined ? [] : [part.parent],
+    related: [],
+    ...(firing && { scheduleId: firing.scheduleId }),
+  };
+}
 
 class DeletionDriver extends WorkflowDriver {
   delete(jobId: JobId) {

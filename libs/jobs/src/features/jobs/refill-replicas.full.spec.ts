@@ -3,7 +3,7 @@ import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import type { JobsView } from '../../state-machine/state-machine-port.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
-import { Dice } from '../../testing/generators/dice.spec-support.js';
+import { Dice } from '../../testing/dice.spec-support.js';
 import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
 
 /** With such small slices, re-indexing a queue takes several entries. */

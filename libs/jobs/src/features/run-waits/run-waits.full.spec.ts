@@ -2,7 +2,7 @@ import { ChildStates } from '../../model/records/workflows/child-states.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import type { JobRecord } from '../../model/records/jobs/job.js';
 import type { OverlapPolicy } from '../../model/records/schedules/schedule.js';
-import { Dice } from '../../testing/generators/dice.spec-support.js';
+import { Dice } from '../../testing/dice.spec-support.js';
 import { anEnd, aSpec } from '../../testing/machine.spec-support.js';
 import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
 import { aRunWait, day, Pipelines } from './run-waits.spec-support.js';

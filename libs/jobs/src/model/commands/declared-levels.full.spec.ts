@@ -4,11 +4,10 @@ import { added, text, word } from '../../record-declarations/cells.js';
 import type { Levels } from '../../record-declarations/levels.js';
 import { choice, list, record } from '../../record-declarations/records.js';
 import { since } from '../../record-declarations/since.js';
-import { Dice } from '../../testing/generators/dice.spec-support.js';
-import { CommandGenerator, TIGHT_OPTIONS } from '../../testing/random-log.spec-support.js';
+import { anHttpTask, aScheduleSpec, aSpec } from '../../testing/machine.spec-support.js';
+import { commandsOf, readLog, RECORDED_LOGS } from '../../testing/recorded-logs.spec-support.js';
 import { releasedFeatureLevel } from '../../testing/released-gate.spec-support.js';
 import { command, COMMAND_TYPES, neededFeatureLevel } from './commands.js';
-import { createJobsStateMachine } from '../../state-machine/state-machine.js';
 
 /** The highest feature level of a released version. When it rises, `released-commands.txt` gains that level's lines. */
 const RELEASED_LEVEL = 12;
@@ -44,24 +43,20 @@ it('a new field, variant or word is noticed at any depth, unless it declares an 
   ]);
 });
 
-it('generated commands need the feature level that version 0.2 decided for them', () => {
-  const dice = new Dice(1);
-  const machine = createJobsStateMachine(TIGHT_OPTIONS);
-  const generator = new CommandGenerator(machine);
-  const reached = new Set<number>();
-  for (let level = 3; level <= RELEASED_LEVEL; level += 1) {
-    machine.apply(machine.appliedSlot + 1, [generator.plainEnvelope({ type: 'setFeatureLevel', level })]);
-    const isReleased = (type: string) => (command.levels.members?.[type]?.since ?? 0) <= RELEASED_LEVEL;
-    const types = COMMAND_TYPES.filter((type) => type !== 'setFeatureLevel' && isReleased(type));
-    for (const type of Array.from({ length: 15 }, () => types).flat()) {
-      const envelope = generator.envelope({ type, seed: dice.integer(0, 2 ** 31) });
-      const { body } = envelope;
-      if (body.type === 'reviewIncidents' && body.components !== undefined) continue;
-      const needed = neededFeatureLevel(body);
-      if (needed !== releasedFeatureLevel(body)) throw new Error(`${JSON.stringify(body)} needs level ${needed}`);
-      reached.add(needed);
-      machine.apply(machine.appliedSlot + 1, [envelope]);
-    }
-  }
-  expect([...reached].sort((left, right) => left - right)).toEqual(expect.arrayContaining([3, 5, 7, 8, 9, 10, 11, 12]));
+it('the commands of recorded logs need the feature level that version 0.2 decided for them', () => {
+  const released = RECORDED_LOGS.flatMap((file) => readLog(file).entries.flatMap(commandsOf))
+    .map(({ body }) => body)
+    .filter((body) => neededFeatureLevel(body) <= RELEASED_LEVEL);
+
+  expect(released.find((body) => neededFeatureLevel(body) !== releasedFeatureLevel(body))).toBeUndefined();
+  expect(new Set(released.map(neededFeatureLevel))).toEqual(new Set([3, 4, 5, 7, 8, 9, 10, 11, 12]));
+  const releasedTypes = COMMAND_TYPES.filter((type) => (command.levels.members?.[type]?.since ?? 0) <= RELEASED_LEVEL);
+  expect(new Set(released.map(({ type }) => type))).toEqual(new Set(releasedTypes));
+});
+
+// In the recorded logs, a schedule with a secret always has a source or something newer too.
+it('a schedule whose job has a secret needs feature level 7, as version 0.2 decided', () => {
+  const spec = aScheduleSpec({ job: aSpec({ task: anHttpTask({ secrets: { authorization: 'api-key' } }) }) });
+  const body = { type: 'setSchedule', scheduleId: 'backup', spec, paused: false } as const;
+  expect([neededFeatureLevel(body), releasedFeatureLevel(body)]).toEqual([7, 7]);
 });

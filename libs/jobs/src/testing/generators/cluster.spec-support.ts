@@ -3,16 +3,7 @@ import { aNode } from '../machine.spec-support.js';
 import { NODES, someLabels } from './situation.spec-support.js';
 import type { Generators } from './situation.spec-support.js';
 
-export const CLUSTER_GENERATORS: Generators<
-  | 'setFeatureLevel'
-  | 'advanceTime'
-  | 'release'
-  | 'resetTime'
-  | 'setBacklogBudget'
-  | 'setMemoryLimits'
-  | 'registerNode'
-  | 'deregisterNode'
-> = {
+export const CLUSTER_GENERATORS: Generators<'setFeatureLevel' | 'advanceTime' | 'registerNode' | 'deregisterNode'> = {
   // An upgrade may skip levels, and a delayed command may name a level that the cluster has passed.
   setFeatureLevel: ({ dice, view }) => ({
     type: 'setFeatureLevel',
@@ -20,23 +11,6 @@ export const CLUSTER_GENERATORS: Generators<
   }),
 
   advanceTime: () => ({ type: 'advanceTime' }),
-
-  release: ({ nowMs }) => ({ type: 'release', decidedAtMs: nowMs }),
-
-  resetTime: () => ({ type: 'resetTime' }),
-
-  setBacklogBudget: ({ dice, view }) => ({
-    type: 'setBacklogBudget',
-    budgetBytes: view.backlog().usedBytes + dice.pick([1, 5_000, 2 ** 20, 2 ** 30]),
-  }),
-
-  setMemoryLimits: ({ dice, view }) => {
-    // The lowest of the four limits counts. If it often left no room, a log would have few jobs.
-    const roomBytes = () => (dice.chance(0.06) ? dice.pick([1, 20_000]) : dice.pick([2 ** 20, 2 ** 30, 2 ** 32]));
-    const limitBytes = () => view.backlog().usedBytes + roomBytes();
-    const limits = ['c1', 'c2'].map((memberId) => ({ memberId, totalBytes: limitBytes(), heapBytes: limitBytes() }));
-    return { type: 'setMemoryLimits', limits };
-  },
 
   registerNode: (situation) => {
     const { dice } = situation;

@@ -1,25 +1,12 @@
-import type { QueueKeyCommand } from '../../model/commands/queue-key-commands.js';
 import type { QueueSettings, RateLimit } from '../../model/records/queues/queue.js';
-import { QUEUES, seenRevision, someApplyTerms, uses } from './situation.spec-support.js';
+import { QUEUES, seenRevision, uses } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
-const LIMIT = 'customer';
-
-export const QUEUE_GENERATORS: Generators<
-  | 'setQueue'
-  | 'pauseQueue'
-  | 'resetQueue'
-  | 'redriveQueue'
-  | QueueKeyCommand['type']
-  | 'setLimit'
-  | 'pauseLimitKey'
-  | 'deleteLimit'
-> = {
+export const QUEUE_GENERATORS: Generators<'setQueue' | 'pauseQueue' | 'resetQueue' | 'redriveQueue'> = {
   setQueue: (situation) => ({
     type: 'setQueue',
     ...someQueue(situation),
     settings: someSettings(situation),
-    ...someApplyTerms(situation),
   }),
 
   pauseQueue: ({ dice }) => ({
@@ -29,57 +16,10 @@ export const QUEUE_GENERATORS: Generators<
     reason: 'nöt now',
   }),
 
-  resetQueue: (situation) => ({ type: 'resetQueue', ...someQueue(situation), ...someApplyTerms(situation) }),
+  resetQueue: (situation) => ({ type: 'resetQueue', ...someQueue(situation) }),
 
   redriveQueue: ({ dice }) => ({ type: 'redriveQueue', queue: dice.pick(QUEUES), limit: dice.integer(1, 3) }),
-
-  setQueueKey: (situation) => ({
-    type: 'setQueueKey',
-    ...someKey(situation),
-    limits: {
-      ...(situation.dice.chance(0.6) && { maxRunning: situation.dice.integer(1, 3) }),
-      ...(situation.dice.chance(0.5) && { rate: someRate(situation) }),
-    },
-    ...(situation.dice.chance(0.1) && { ifRevision: 0 }),
-  }),
-
-  pauseQueueKey: (situation) => ({
-    type: 'pauseQueueKey',
-    ...someKey(situation),
-    paused: situation.dice.chance(0.6),
-    reason: 'nöt now',
-    ...(situation.dice.chance(0.6) && { forMs: situation.dice.pick([0, 10, 200]) }),
-  }),
-
-  resetQueueKey: (situation) => ({ type: 'resetQueueKey', ...someKey(situation) }),
-
-  setLimit: (situation) => ({
-    type: 'setLimit',
-    name: LIMIT,
-    settings: {
-      queues: situation.dice.chance(0.6) ? QUEUES.toSorted() : [situation.dice.pick(QUEUES)],
-      maxRunning: situation.dice.pick([0, 3]),
-      maxRunningPerKey: situation.dice.integer(0, 2),
-      ...(situation.dice.chance(0.3) && { rate: someRate(situation) }),
-      ...(situation.dice.chance(0.3) && { ratePerKey: someRate(situation) }),
-    },
-  }),
-
-  pauseLimitKey: (situation) => ({
-    type: 'pauseLimitKey',
-    name: LIMIT,
-    limitKey: someKey(situation).limitKey,
-    paused: situation.dice.chance(0.6),
-    reason: 'nöt now',
-    ...(situation.dice.chance(0.6) && { forMs: 200 }),
-  }),
-
-  deleteLimit: ({ dice }) => ({ type: 'deleteLimit', name: LIMIT, force: dice.chance(0.5) }),
 };
-
-function someKey({ dice }: Situation): { readonly queue: string; readonly limitKey: string } {
-  return { queue: dice.pick(QUEUES), limitKey: dice.pick(['k', 'l']) };
-}
 
 function someQueue(situation: Situation): { readonly queue: string; readonly ifRevision: number | undefined } {
   const { dice, view } = situation;

@@ -1,8 +1,7 @@
-import type { ApplyTerms } from '../../model/records/cluster/definition.js';
-import type { JobRecord, JobSource, JobSpec } from '../../model/records/jobs/job.js';
+import type { JobRecord } from '../../model/records/jobs/job.js';
 import type { Command, CommandType } from '../../model/commands/commands.js';
 import type { JobsView } from '../../state-machine/state-machine-port.js';
-import type { Dice } from './dice.spec-support.js';
+import type { Dice } from '../dice.spec-support.js';
 
 /** What a generator knows when it creates a command. */
 export interface Situation {
@@ -12,8 +11,6 @@ export interface Situation {
   readonly nowMs: number;
   /** The finished jobs that have moved from the state to the history, oldest first. */
   readonly retired: readonly JobRecord[];
-  /** The jobs of the large submissions that are being uploaded, by staging id. */
-  readonly uploads: Map<string, readonly JobSpec[]>;
 }
 
 /**
@@ -30,8 +27,6 @@ export const WORKERS = ['w1', 'w1/x', 'w2', 'w3', 'w4'] as const;
 export const SCHEDULES = ['backup', 'backup/x', 'mail'] as const;
 export const QUEUES = ['default', 'urgent', 'urgent/x'] as const;
 export const NODES = ['n1', 'n1/x', 'n2', 'n3', 'n4'] as const;
-export const WORKDAY_SETS = ['bank', 'bank/x'] as const;
-export const BUNDLES = ['a'.repeat(64), 'b'.repeat(64)] as const;
 
 /** Whether to use a feature that starts at `level`. Below that level, the answer is always no. */
 export function uses({ dice, view }: Situation, level: number, probability: number): boolean {
@@ -62,22 +57,4 @@ export function someLabels({ dice }: Situation): Readonly<Record<string, string>
     ['__proto__', dice.pick(['0', '1'])],
     ['10', 'x'],
   ]);
-}
-
-export function someSource(situation: Situation): { readonly source?: JobSource } {
-  if (!uses(situation, 7, 0.3)) return {};
-  return { source: { submitter: 'alice@web1', file: situation.dice.pick(['', 'jobs.yaml']) } };
-}
-
-/** Sometimes makes a command that sets or deletes a definition part of an apply. */
-export function someApplyTerms(situation: Situation): { readonly apply?: ApplyTerms } {
-  const { dice } = situation;
-  if (!uses(situation, 10, 0.4)) return {};
-  const apply = {
-    set: dice.pick(['', 'prod', 'prod', 'test']),
-    force: dice.chance(0.5),
-    pausesQueue: dice.chance(0.1),
-    ...(dice.chance(0.1) && { ifRevision: 0 }),
-  };
-  return { apply };
 }

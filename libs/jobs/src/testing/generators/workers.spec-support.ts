@@ -1,6 +1,4 @@
-import type { AttemptEnd, RetryAdvice, RetryPolicy } from '../../model/records/jobs/job.js';
-import { QUEUE_TURNS_LEVEL } from '../../model/records/feature-levels.js';
-import { SECRETS_LABELS } from '../../model/records/secrets/secrets.js';
+import type { AttemptEnd } from '../../model/records/jobs/job.js';
 import { offerLabels } from '../../model/records/workers/resources.js';
 import { featureLabels } from '../../services/placement/worker-features.js';
 import type { WorkerRecord } from '../../model/records/workers/worker.js';
@@ -8,17 +6,14 @@ import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import type { AttemptRef, AttemptReport, ProposedAssignment } from '../../model/commands/commands.js';
 import type { JobsView } from '../../state-machine/state-machine-port.js';
 import { anEnd, aWorker } from '../machine.spec-support.js';
-import { someSuspension } from './journals.spec-support.js';
 import { idOf, seenRevision, someJob, someLabels, uses, WORKERS } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
 /** The internal labels of a current agent. An older agent has none of them. */
 const CURRENT_AGENT = {
   [CHILD_JOBS_LABEL]: '',
-  ...SECRETS_LABELS,
   ...offerLabels({ cpu: 2, gpu: 2 }),
-  ...featureLabels(['scripts', 'params', 'webhooks', 'prefetch', 'files', 'fetch', 'containers', 'snoozing']),
-  ...featureLabels(['journals', 'journalsV2', 'journalsV3']),
+  ...featureLabels(['params', 'prefetch', 'snoozing']),
 };
 
 const RESULTS = ['{"rows": 2, "files": ["a", "b"]}', '{"rows": 0, "files": []}', '{"rows": 3, "files": 7}', 'r', ''];
@@ -28,7 +23,6 @@ export const WORKER_GENERATORS: Generators<
   | 'closeWorker'
   | 'setWorkerScheduling'
   | 'evictWorker'
-  | 'setWorkerHolds'
   | 'assignJobs'
   | 'reportAttempts'
   | 'loseAttempts'
@@ -47,8 +41,6 @@ export const WORKER_GENERATORS: Generators<
       labels: {
         ...someLabels(situation),
         ...(dice.chance(0.95) && CURRENT_AGENT),
-        ...(uses(situation, 17, 0.8) && featureLabels(['recalls'])),
-        ...(workerId === 'w2' && view.featureLevel >= QUEUE_TURNS_LEVEL && { 'celery.queue/default': 'default' }),
       },
       version: `1.${dice.integer(0, 2)}`,
     });
@@ -82,23 +74,6 @@ export const WORKER_GENERATORS: Generators<
     type: 'evictWorker',
     workerId: someWorker(situation, (worker) => isDueForEviction(situation.view, worker)),
   }),
-
-  setWorkerHolds: (situation) => {
-    const { dice, nowMs } = situation;
-    const holds = dice.subset(WORKERS.slice(0, 2)).map((workerId) => ({
-      workerId,
-      jobId: idOf(
-        situation,
-        someJob(situation, ({ state }) => state === 'ready'),
-      ),
-      sinceMs: nowMs,
-      occupants: dice.integer(0, 2),
-      stallTimeoutMs: 500,
-      stallsAtMs: nowMs + 500,
-      freeAtMs: dice.pick([undefined, nowMs + 200]),
-    }));
-    return { type: 'setWorkerHolds', holds };
-  },
 
   assignJobs: (situation) => ({
     type: 'assignJobs',
@@ -162,38 +137,12 @@ function refOf({ jobId, attempt, fencingToken }: AttemptRef): AttemptRef {
 }
 
 function someReport(situation: Situation, ref: AttemptRef): AttemptReport {
-  const { dice, view, nowMs } = situation;
-  if (view.activeAttempt(ref.jobId)?.prefetched && uses(situation, 17, 0.6)) {
-    return { ...ref, startedAtMs: undefined, finishedAtMs: nowMs, end: anEnd('lost', { errorType: 'notStarted' }) };
-  }
+  const { dice, nowMs } = situation;
   return {
     ...ref,
     startedAtMs: dice.chance(0.7) ? nowMs - 10 : undefined,
     finishedAtMs: dice.chance(0.5) ? nowMs : undefined,
-    end: dice.chance(0.75) ? (someSuspension(situation, ref.jobId) ?? someEnd(situation)) : undefined,
-    ...(uses(situation, 10, 0.1) && { imageDigest: `sha256:${'c'.repeat(64)}` }),
-    ...(uses(situation, 13, 0.3) && { causedByHost: true }),
-    ...(uses(situation, 13, 0.3) && { retryAdvice: someRetryAdvice(situation) }),
-    ...(uses(situation, 14, 0.3) && { restartPayload: 'Mg==' }),
-    ...(uses(situation, 13, 0.05) && { undeliveredBy: dice.pick(['c1', 'c2']) }),
-  };
-}
-
-function someRetryAdvice({ dice }: Situation): RetryAdvice {
-  const policy: RetryPolicy = {
-    maxAttempts: dice.integer(1, 3),
-    backoff: 'fixed',
-    initialMs: 50,
-    maxMs: 100,
-    jitterPercent: 20,
-    notRetriedExitCodes: [],
-    notRetriedErrors: [],
-  };
-  return {
-    isFinal: dice.chance(0.2),
-    isRequested: dice.chance(0.5),
-    delayMs: dice.pick([undefined, 0, 100]),
-    defaultPolicy: dice.pick([undefined, policy]),
+    end: dice.chance(0.75) ? someEnd(situation) : undefined,
   };
 }
 
@@ -205,6 +154,5 @@ function someEnd(situation: Situation): AttemptEnd {
     message: dice.pick(['', 'wäs ist']),
     signal: dice.pick(['', '', 'SIGKILL']),
     result: Buffer.from(dice.pick(RESULTS) ?? '').toString('base64'),
-    ...(outcome === 'failed' && uses(situation, 19, 0.3) && { expectedError: true }),
   });
 }

@@ -1,4 +1,4 @@
-import { Dice } from '../../../testing/generators/dice.spec-support.js';
+import { Dice } from '../../../testing/dice.spec-support.js';
 import { fingerprintOf, keyWeight } from '../../records/jobs/idempotency-key.js';
 import type { StoredKey } from '../../records/jobs/idempotency-key.js';
 import { parseCheckpointKey } from '../../rows/checkpoint-keys.js';

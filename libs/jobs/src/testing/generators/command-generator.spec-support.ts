@@ -1,25 +1,19 @@
-import { assert } from '@synod/base';
-import type { JobRecord, JobSpec } from '../model/records/jobs/job.js';
-import { COMMAND_TYPES } from '../model/commands/commands.js';
-import type { Command, CommandEnvelope, CommandOrigin, CommandType } from '../model/commands/commands.js';
-import { ACCESS_LEVEL, TIME_RESET_LEVEL } from '../model/records/feature-levels.js';
-import { CLIENT_SESSION_WINDOW } from '../model/records/options.js';
-import type { JobsOptions } from '../model/records/options.js';
-import type { JobsView } from '../state-machine/state-machine-port.js';
-import { ACCESS_GENERATORS, someCaller } from './generators/access.spec-support.js';
-import { BUNDLE_GENERATORS } from './generators/bundles.spec-support.js';
-import { CLUSTER_GENERATORS } from './generators/cluster.spec-support.js';
-import { DELETION_GENERATORS } from './generators/deletions.spec-support.js';
-import { Dice } from './generators/dice.spec-support.js';
-import { JOB_GENERATORS } from './generators/jobs.spec-support.js';
-import { JOURNAL_GENERATORS } from './generators/journals.spec-support.js';
-import { NOTIFICATION_GENERATORS } from './generators/notifications.spec-support.js';
-import { QUEUE_GENERATORS } from './generators/queues.spec-support.js';
-import { SCHEDULE_GENERATORS } from './generators/schedules.spec-support.js';
-import { SECRET_GENERATORS } from './generators/secrets.spec-support.js';
-import type { Generators } from './generators/situation.spec-support.js';
-import { WORKER_GENERATORS } from './generators/workers.spec-support.js';
-import { START_MS } from './machine.spec-support.js';
+// Writes random logs at any feature level, for the specs of checkpoints. The fuzzer in `tools/simulator` can't, because
+// a coordinator takes no requests at old levels. Only the commands that every level has are generated, and they pass
+// through no validator. A new feature needs nothing here: give it an action in the fuzzer.
+import type { JobRecord } from '../../model/records/jobs/job.js';
+import type { Command, CommandEnvelope, CommandOrigin } from '../../model/commands/commands.js';
+import { ACCESS_LEVEL } from '../../model/records/feature-levels.js';
+import { CLIENT_SESSION_WINDOW } from '../../model/records/options.js';
+import type { JobsOptions } from '../../model/records/options.js';
+import type { JobsView } from '../../state-machine/state-machine-port.js';
+import { Dice } from '../dice.spec-support.js';
+import { START_MS } from '../machine.spec-support.js';
+import { CLUSTER_GENERATORS } from './cluster.spec-support.js';
+import { JOB_GENERATORS } from './jobs.spec-support.js';
+import { QUEUE_GENERATORS } from './queues.spec-support.js';
+import { SCHEDULE_GENERATORS } from './schedules.spec-support.js';
+import { WORKER_GENERATORS } from './workers.spec-support.js';
 
 /** State machine options with small limits, so that even a short test run removes many old records. */
 export const TIGHT_OPTIONS: Partial<JobsOptions> = {
@@ -28,7 +22,6 @@ export const TIGHT_OPTIONS: Partial<JobsOptions> = {
   maxFinishedJobs: 4,
   maxFinishedTextUnits: 1_500,
   maxDeadLetters: 4,
-  maxPendingDeletions: 4,
   maxUnfinishedJobs: 400,
   maxIdempotencyKeys: 3,
   maxUserKeys: 3,
@@ -38,30 +31,21 @@ export const TIGHT_OPTIONS: Partial<JobsOptions> = {
   maxJobsPerSlice: 1,
 };
 
-/**
- * The generators of commands, for tests that need varied states, such as those of checkpoints. A new command needs none:
- * it is the fuzzer in `tools/simulator` that must know every command.
- */
-const GENERATORS: Partial<Generators<CommandType>> = {
+const GENERATORS = {
   ...JOB_GENERATORS,
   ...WORKER_GENERATORS,
   ...QUEUE_GENERATORS,
   ...SCHEDULE_GENERATORS,
-  ...NOTIFICATION_GENERATORS,
-  ...BUNDLE_GENERATORS,
-  ...ACCESS_GENERATORS,
   ...CLUSTER_GENERATORS,
-  ...DELETION_GENERATORS,
-  ...SECRET_GENERATORS,
-  ...JOURNAL_GENERATORS,
 };
 
+type GeneratedType = keyof typeof GENERATORS;
+
 /** How often a type of command is drawn, relative to the others. The default is 1. */
-const WEIGHTS: Partial<Record<CommandType, number>> = {
+const WEIGHTS: Partial<Record<GeneratedType, number>> = {
   submitJobs: 8,
   assignJobs: 16,
   reportAttempts: 16,
-  writeJournal: 10,
   advanceTime: 6,
   openAgentSession: 5,
   retryJob: 5,
@@ -70,28 +54,19 @@ const WEIGHTS: Partial<Record<CommandType, number>> = {
   setSchedule: 3,
   fireSchedules: 2,
   triggerSchedule: 2,
-  signalJob: 2,
-  signalHandler: 3,
-  sendMessage: 3,
   setQueue: 2,
-  release: 2,
-  setWorkdays: 2,
-  setSecret: 2,
-  setNotification: 2,
-  reviewIncidents: 2,
-  reportMessage: 3,
   setWorkerScheduling: 3,
   evictWorker: 2,
 };
 
-/** The types of command that have a generator, each repeated according to its weight. */
-export const WEIGHTED_TYPES = COMMAND_TYPES.filter((type) => type in GENERATORS).flatMap((type) =>
-  new Array<CommandType>(WEIGHTS[type] ?? 1).fill(type),
+/** The types of command, each repeated according to its weight. */
+export const WEIGHTED_TYPES = (Object.keys(GENERATORS) as GeneratedType[]).flatMap((type) =>
+  new Array<GeneratedType>(WEIGHTS[type] ?? 1).fill(type),
 );
 
 /** The random input from which one command is generated. The seed selects its arguments and its envelope. */
 export interface Choice {
-  readonly type: CommandType;
+  readonly type: GeneratedType;
   readonly seed: number;
 }
 
@@ -113,7 +88,6 @@ interface Session {
  */
 export class CommandGenerator {
   private readonly sessions = new Map<string, Session>();
-  private readonly uploads = new Map<string, readonly JobSpec[]>();
   nowMs = START_MS;
 
   constructor(
@@ -123,45 +97,45 @@ export class CommandGenerator {
     private readonly retired: readonly JobRecord[] = [],
   ) {}
 
-  /** Generates a command, with a random timestamp, caller and place in its client session. */
+  /** Generates a command, with a random timestamp, principal and place in its client session. */
   envelope({ type, seed }: Choice): CommandEnvelope {
-    const generate = GENERATORS[type];
-    assert(generate !== undefined, 'the type of command has a generator', () => type);
     const dice = new Dice(seed);
-    const { view, retired, uploads } = this;
+    const { view, retired } = this;
     this.nowMs += this.pauseMs(dice);
-    if (type === 'resetTime' && view.featureLevel >= TIME_RESET_LEVEL) this.nowMs -= dice.pick([0, 700, 86_400_000]);
-    const situation = { dice, view, retired, uploads, nowMs: this.nowMs };
+    const situation = { dice, view, retired, nowMs: this.nowMs };
     return {
       ...this.metadata(this.randomOrigin(dice)),
       // Sometimes set the timestamp back, to simulate a new leader whose clock is behind.
       stampMs: this.nowMs - (dice.chance(0.1) ? 500 : 0),
       principal: dice.chance(0.2) ? '' : 'alice',
-      ...(view.featureLevel >= ACCESS_LEVEL && { caller: someCaller(situation) }),
-      body: generate(situation),
+      body: GENERATORS[type](situation),
     };
   }
 
-  /** Wraps a given command in an envelope that gets it applied: it is no duplicate, and needs no token. */
+  /** Wraps a given command in an envelope that gets it applied, because it is no duplicate. */
   plainEnvelope(body: Command): CommandEnvelope {
     const nodeId = this.coordinators[0];
     const session = this.session(nodeId);
     session.sequence += 1;
     this.nowMs += 1;
-    const caller = { address: '', tokenId: '', trusted: true };
-    return {
-      ...this.metadata({ nodeId, ...session }),
-      ...(this.view.featureLevel >= ACCESS_LEVEL && { caller }),
-      body,
-    };
+    return { ...this.metadata({ nodeId, ...session }), body };
   }
 
   private metadata(origin: CommandOrigin): Omit<CommandEnvelope, 'body'> {
     const groupId = TIGHT_OPTIONS.groupId as number;
-    return { groupId, version: 1, stampMs: this.nowMs, principal: 'alice', traceContext: '', origin };
+    const caller = { address: '10.0.0.1', tokenId: '', trusted: true };
+    return {
+      groupId,
+      version: 1,
+      stampMs: this.nowMs,
+      principal: 'alice',
+      traceContext: '',
+      origin,
+      ...(this.view.featureLevel >= ACCESS_LEVEL && { caller }),
+    };
   }
 
-  /** Picks the time between two commands. The rare long pauses make schedules late, and let uploads and alerts end. */
+  /** Picks the time between two commands. The rare long pauses make schedules late, and let keys expire. */
   private pauseMs(dice: Dice): number {
     if (dice.chance(0.01)) return dice.pick([15_000, 15_000, 600_000, 90_000_000]);
     return dice.chance(0.15) ? 150 : dice.integer(0, 19);
