@@ -29,8 +29,8 @@ export const CLEAN_UP_MUTANTS = [
     edits: [
       edit(
         jobs('life-cycle/cancel.ts'),
-        'if (isCleaningUp(job) && !withoutGrace) return;',
-        'if (isCleaningUp(job) && !withoutGrace) return openCleanUp(state, entry, job);',
+        "case 'cleaningUpAfterFailure':\n      if (!withoutGrace) return;",
+        "case 'cleaningUpAfterFailure':\n      if (!withoutGrace) return openCleanUp(state, entry, job);",
       ),
     ],
     dies: [DURABLE_STEPS, FUZZER],

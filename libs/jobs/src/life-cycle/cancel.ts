@@ -1,3 +1,4 @@
+import { assert, unreachable } from '@synod/base';
 import { noteWaitEnd } from '../services/notifications/alerts.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
@@ -10,6 +11,7 @@ import {
   closeCleanUp,
   needsCleanUp,
   openCleanUp,
+  skipCleanUp,
   suspendOnStoppingCall,
 } from './clean-up-journal.js';
 import { isStoppingCall } from '../model/records/journals/journal.js';
@@ -17,7 +19,7 @@ import { replaceJournal } from './replace-journal.js';
 import { isActiveAttemptHung } from './stopped-handlers.js';
 import { shortenWaits } from './shorten-waits.js';
 import { handlersUnder } from './successors.js';
-import { isCancelledOrCleaningUp, isCleaningUp, isStopping } from '../model/records/jobs/phase.js';
+import { isCancelledOrCleaningUp, phaseOf } from '../model/records/jobs/phase.js';
 import { finishJob } from './finish-job.js';
 import { resumeSuspended } from './journal-waits.js';
 import { loseAttempt, lostEnd } from './lose-attempt.js';
@@ -35,16 +37,42 @@ export function cancelUnfinished(
   withoutGrace: boolean,
 ): void {
   entry.transitions?.note(job, withoutGrace ? 'forceCancel' : 'cancel');
-  if (!isStopping(job) && needsCleanUp(job)) {
-    openCleanUp(state, entry, job);
-    if (!withoutGrace) return interruptForCleanUp(state, entry, job, reason);
+  const phase = phaseOf(job);
+  switch (phase) {
+    case 'new':
+    case 'waiting':
+    case 'ready':
+    case 'assigned':
+    case 'running':
+      if (!needsCleanUp(job)) return stopWithoutCleanUp(state, entry, job, reason, withoutGrace);
+      if (!withoutGrace) return interruptForCleanUp(state, entry, job, reason);
+      skipCleanUp(state, entry, job);
+      return stopWithoutCleanUp(state, entry, job, reason, withoutGrace);
+    case 'interrupting':
+    case 'awaitingCalledJobs':
+    case 'cleaningUpAfterCancel':
+    case 'cleaningUpAfterFailure':
+      if (!withoutGrace) return;
+      closeCleanUp(state, job, 'aborted');
+      return stopWithoutCleanUp(state, entry, job, reason, withoutGrace);
+    case 'parentRunning':
+    case 'parentFailing':
+      // A parent has no clean-up of its own. It cancels its child jobs when it next advances.
+      return stopWithoutCleanUp(state, entry, job, reason, withoutGrace);
+    case 'cancelling':
+    case 'abortingCleanUp':
+    case 'parentCancelling':
+      // The job has been asked to stop already, so only its grace period is left to take away.
+      if (!withoutGrace) return;
+      return stopWithoutCleanUp(state, entry, job, reason, withoutGrace);
+    case 'succeeded':
+    case 'failed':
+    case 'cancelled':
+    case 'expired':
+      return assert(false, 'J1 a finished job never changes', () => job.jobId);
+    default:
+      return unreachable(phase);
   }
-  if (isCleaningUp(job) && !withoutGrace) return;
-  closeCleanUp(state, job, 'aborted');
-  // The called jobs that only now become orphans are still awaited. They get no grace period, so that wait is short.
-  const forced = withoutGrace ? handlersUnder(state, [job.jobId]) : [];
-  stopJob(state, entry, job, reason || job.cancelReason, withoutGrace);
-  if (forced.length > 0) shortenWaits(state, entry, forced, entry.timeMs);
 }
 
 /** Whether cancelling the unfinished job would change anything. A cancellation without grace follows up on one with it. */
@@ -92,13 +120,28 @@ export function resumeCleanUp(state: JobsState, entry: EntryContext, job: JobEnt
   if (job.waitReason === 'overlap') resumeJob(state, entry, job);
 }
 
-/** Wakes a waiting job. An active attempt is asked to stop, and its end makes the job ready. */
+/** Opens the job's clean-up, and wakes a waiting job. An active attempt is asked to stop, and its end makes the job ready. */
 function interruptForCleanUp(state: JobsState, entry: EntryContext, job: JobEntry, reason: string): void {
+  openCleanUp(state, entry, job);
   requestCancel(state, entry, job, reason);
   if (job.waitReason === 'signal') noteWaitEnd(state, job, 'cancelled');
   if (job.state === 'waiting') resumeSuspended(state, entry, job);
   cancelWaitingEntries(state, entry, job);
   suspendOnStoppingCall(state, entry, job);
+}
+
+/** Stops a cancelled job that has no running clean-up. Without grace, no successor waits for its handlers any longer. */
+function stopWithoutCleanUp(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  reason: string,
+  withoutGrace: boolean,
+): void {
+  // The called jobs that only now become orphans are still awaited. They get no grace period, so that wait is short.
+  const forced = withoutGrace ? handlersUnder(state, [job.jobId]) : [];
+  stopJob(state, entry, job, reason || job.cancelReason, withoutGrace);
+  if (forced.length > 0) shortenWaits(state, entry, forced, entry.timeMs);
 }
 
 /** Cancels a waiting or ready job immediately, and asks an assigned or running job to stop. */

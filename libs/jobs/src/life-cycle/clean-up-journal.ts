@@ -92,6 +92,15 @@ export function closeCleanUp(state: JobsState, job: JobEntry, outcome: Exclude<C
   replaceJournal(state, job, { ...journal, cleanUp: { ...cleanUp, state: shown } });
 }
 
+/**
+ * Records an aborted clean-up for a job that has work to undo, but gets no attempt for it. Each of the two writes raises
+ * the job's revision, so joining them would need a new feature level.
+ */
+export function skipCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  openCleanUp(state, entry, job);
+  closeCleanUp(state, job, 'aborted');
+}
+
 /** Marks the waiting entries as cancelled. The jobs that they have called are cancelled after the command. */
 export function cancelWaitingEntries(state: JobsState, entry: EntryContext, job: JobEntry): void {
   const { journal } = job;
