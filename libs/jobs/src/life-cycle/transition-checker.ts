@@ -5,7 +5,7 @@ import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import type { JobId, JobState } from '../model/records/jobs/job.js';
 import { phaseOf } from '../model/records/jobs/phase.js';
 import type { Cause, Phase, PhaseFields } from '../model/records/jobs/phase.js';
-import { findTransition } from './transition-table.js';
+import { findTransition, findUnconditionalTransition } from './transition-table.js';
 import type { TransitionRow } from './transition-table.js';
 
 /** A change of a job's phase, with its row in the table of transitions. */
@@ -27,8 +27,8 @@ interface Step {
 }
 
 /**
- * Asserts that jobs change their phases only as the table of transitions allows. A coordinator has no checker, because a
- * missing row would stop every replica.
+ * Asserts that jobs change their phases only as the table of transitions allows, and that they do when a row without a
+ * condition applies. A coordinator has no checker, because a missing row would stop every replica.
  */
 export class TransitionChecker implements TransitionObserver {
   /** The causes that the current log entry has noted, in order. */
@@ -58,7 +58,10 @@ export class TransitionChecker implements TransitionObserver {
       const { jobId } = job;
       if (FINAL_JOB_STATES.has(to as JobState)) this.knownPhases.delete(jobId);
       else this.knownPhases.set(jobId, to);
-      if (to === from) continue;
+      if (to === from) {
+        checkMayStay(jobId, from, cause);
+        continue;
+      }
       const row = findTransition(from, cause, to);
       assert(row !== undefined, 'J17 a transition is in the table', () => `${jobId}: ${from}, ${cause}, ${to}`);
       this.listener?.({ jobId, from, cause, to, row });
@@ -77,4 +80,13 @@ export class TransitionChecker implements TransitionObserver {
     const known = this.knownPhases.get(jobId) ?? phase;
     assert(phase === known, 'J17 a phase changes only with a cause', () => `${jobId}: ${known} to ${phase}`);
   }
+}
+
+function checkMayStay(jobId: JobId, phase: Phase, cause: Cause): void {
+  const row = findUnconditionalTransition(phase, cause);
+  assert(
+    row === undefined,
+    'J17 a row without a condition moves the job',
+    () => `${jobId}: ${phase}, ${cause}, expected ${row?.to}`,
+  );
 }

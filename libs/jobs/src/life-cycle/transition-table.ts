@@ -40,7 +40,7 @@ const WAITING: readonly TransitionRow[] = [
     when: 'a check holds it back, it awaits its turn, or it is a `wait` step',
   },
   { from: ['new'], on: ['begin'], to: 'parentRunning', when: 'it is a parent' },
-  { from: ['new'], on: ['begin'], to: 'ready' },
+  { from: ['new'], on: ['begin'], to: 'ready', when: 'it does not end at once, by `waitStepOver` or `cannotRun`' },
   { from: ['ready'], on: ['reschedule', 'blocked'], to: 'waiting', when: 'it has to wait now' },
   {
     from: BEFORE_ATTEMPT,
@@ -214,7 +214,10 @@ const RETRIES: readonly TransitionRow[] = [
   { from: FINISHED, on: ['retry'], to: 'ready' },
 ];
 
-/** All legal transitions, by the heading of their section. A cause that leaves the phase as it is needs no row. */
+/**
+ * All legal transitions, by the heading of their section. A cause that leaves the phase as it is needs no row, but all
+ * rows for that phase and cause must then have a condition.
+ */
 export const TRANSITIONS: Readonly<Record<string, readonly TransitionRow[]>> = {
   'Before an attempt': WAITING,
   Attempts: ATTEMPTS,
@@ -225,6 +228,11 @@ export const TRANSITIONS: Readonly<Record<string, readonly TransitionRow[]>> = {
 };
 
 export const TRANSITION_ROWS: readonly TransitionRow[] = Object.values(TRANSITIONS).flat();
+
+/** Finds the row without a condition for this phase and cause. If there is one, the job must leave its phase. */
+export function findUnconditionalTransition(from: Phase, cause: Cause): TransitionRow | undefined {
+  return TRANSITION_ROWS.find((row) => row.when === undefined && row.from.includes(from) && row.on.includes(cause));
+}
 
 export function findTransition(from: Phase, cause: Cause, to: Phase): TransitionRow | undefined {
   return TRANSITION_ROWS.find((row) => row.to === to && row.from.includes(from) && row.on.includes(cause));

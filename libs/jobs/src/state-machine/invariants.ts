@@ -51,7 +51,8 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * - J14: The bundles of unfinished jobs and of schedules are stored whole, and counted as in use.
  * - J15: The bytes that the backlog uses are the sum of the charges of its jobs.
  * - J16: Each job is in one page, and only the object that its page holds is changed.
- * - J17: A job changes its phase only as the table of transitions allows. `TransitionChecker` asserts this one.
+ * - J17: A job changes its phase only as the table of transitions allows, and always when a row without a condition
+ *   applies. `TransitionChecker` asserts this one.
  */
 export function checkInvariants(state: JobsState): void {
   checkJobs(state);
