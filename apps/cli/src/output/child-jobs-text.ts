@@ -1,4 +1,5 @@
 import type { Job, Parts } from '@synod/client';
+import { outcomePhaseOf, phaseText } from '@synod/wire/display';
 import { isAwaitingRun } from './awaited-run-text.js';
 import { resourcesText } from './resources-text.js';
 import { awaitsOnlySignals } from './signal-text.js';
@@ -21,17 +22,9 @@ export function itemsText({ displayName = '', item }: Job): string | undefined {
   return /^\S+ \((.*)\)$/s.exec(displayName)?.[1] ?? item;
 }
 
-export function stateOf({ state, skipped, markedSucceeded, expectedError, parts }: Job): string {
-  if (expectedError) return FAILED_AS_EXPECTED;
-  if (markedSucceeded && state === 'succeeded') return 'succeeded (marked)';
-  return skipped ? 'skipped' : stateWithFailures(state, parts?.allowedFailures);
-}
-
-export const FAILED_AS_EXPECTED = 'failed (expected)';
-
-/** Tells a success with allowed failures from a plain one. */
-export function stateWithFailures(state: string, allowedFailures: number | undefined): string {
-  return state === 'succeeded' && allowedFailures !== undefined ? 'succeeded with failures' : state;
+/** The job's state as `--state` knows it, or the more exact outcome of a finished job. */
+export function stateOf(job: Job): string {
+  return phaseText(outcomePhaseOf({ ...job, allowedFailures: job.parts?.allowedFailures }));
 }
 
 /** Returns the command that retries what was allowed to fail, if the job has succeeded with such failures. */

@@ -1,39 +1,49 @@
 import type { CleanUp, Job } from '@synod/client';
 import { formatDuration } from '@synod/config';
+import {
+  cleanUpPhaseOf,
+  overlapText,
+  phaseText,
+  stoppingPhaseOf,
+  UNFINISHED_CLEAN_UP_REASONS,
+} from '@synod/wire/display';
 import { localTime } from './times.js';
 
-const OUTCOMES: Readonly<Record<string, string>> = {
-  finished: 'finished',
-  failed: 'not finished: the handler failed',
-  timedOut: 'not finished: it timed out',
-  aborted: 'not finished: the job was cancelled with --force',
-  overlapped: 'not finished: some work may not have been undone',
-};
-
 /** Returns the line of `job show` about cleaning up after a cancellation or a failure. */
-export function cleanUpLines({ jobId, spec, cleanUp, waitReason, finishedAtMs }: Job): [string, string][] {
-  if (cleanUp === undefined) {
-    if (!spec.cleanUpTimeoutMs || finishedAtMs !== undefined) return [];
-    return [['clean-up', `for up to ${formatDuration(spec.cleanUpTimeoutMs)}, if the job is cancelled or times out`]];
-  }
-  if (cleanUp.state !== 'running')
-    return [['clean-up', (OUTCOMES[cleanUp.state] ?? cleanUp.state) + overlapText(jobId, cleanUp)]];
-  const advice = `to stop it: synod job cancel ${jobId} --force`;
-  if (cleanUp.awaitsCalledJobs) return [['clean-up', `starts when the called jobs have ended\n${advice}`]];
-  if (waitReason === 'uniqueKey') return [['clean-up', `waits for the unique key\n${advice}`]];
-  if (cleanUp.heldSinceMs !== undefined) {
-    return [
-      ['clean-up', `has waited to run since ${localTime(cleanUp.heldSinceMs)}: synod job explain ${jobId}\n${advice}`],
-    ];
-  }
-  return [['clean-up', `running, until ${localTime(cleanUp.deadlineMs)} at the latest\n${advice}`]];
+export function cleanUpLines(job: Job): [string, string][] {
+  const { spec, cleanUp, finishedAtMs } = job;
+  if (cleanUp !== undefined) return [['clean-up', cleanUpText(job, cleanUp) + adviceText(job.jobId, cleanUp)]];
+  if (!spec.cleanUpTimeoutMs || finishedAtMs !== undefined) return [];
+  return [['clean-up', `for up to ${formatDuration(spec.cleanUpTimeoutMs)}, if the job is cancelled or times out`]];
 }
 
-function overlapText(jobId: string, { overtook }: CleanUp): string {
+function cleanUpText(job: Job, { state, heldSinceMs, deadlineMs }: CleanUp): string {
+  const phase = cleanUpPhaseOf(job);
+  switch (phase) {
+    case 'awaitsCalledJobs':
+      return 'starts when the called jobs have ended';
+    case 'awaitsUniqueKey':
+      return 'waits for the unique key';
+    case 'awaitsAttempt':
+      return `has waited to run since ${localTime(heldSinceMs)}: synod job explain ${job.jobId}`;
+    case 'running':
+      return `running, until ${localTime(deadlineMs)} at the latest`;
+    case 'failed':
+    case 'timedOut':
+    case 'aborted':
+    case 'overlapped':
+      return `not finished: ${UNFINISHED_CLEAN_UP_REASONS[phase]}`;
+    case 'finished':
+    case 'unknown':
+    case undefined:
+      return state;
+  }
+}
+
+function adviceText(jobId: string, { state, overtook }: CleanUp): string {
+  if (state === 'running') return `\nto stop it: synod job cancel ${jobId} --force`;
   if (overtook === undefined) return '';
-  const steps = overtook.steps.map((name) => ` "${name}"`).join(',');
-  const advice = `to undo again: synod job retry ${jobId} --from FIRST_UNDO_STEP`;
-  return `\nit began while attempt ${overtook.attempt} of ${overtook.jobId} was still running${steps}\n${advice}`;
+  return `\n${overlapText(overtook)}\nto undo again: synod job retry ${jobId} --from FIRST_UNDO_STEP`;
 }
 
 /** Returns the line of `job show` about a job that has stopped waiting for this job's handler. */
@@ -43,7 +53,8 @@ export function overtakenLines({ overtakenBy }: Job): [string, string][] {
 }
 
 /** Continues the state of an unfinished job that is being stopped. */
-export function stoppingText({ cancelRequested, cleanUp, finishedAtMs }: Job): string {
-  if (!cancelRequested || finishedAtMs !== undefined) return '';
-  return cleanUp?.failure ? ', cleaning up after a failure' : ', being cancelled';
+export function stoppingText(job: Job): string {
+  const phase = stoppingPhaseOf(job);
+  if (phase === undefined) return '';
+  return `, ${phaseText(phase)}${job.cleanUp?.failure ? ' after a failure' : ''}`;
 }

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec, ProgressMark } from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { taskName } from '@synod/wire';
+import { isSuspension } from '@synod/wire/display';
 import { shellWord } from '../text/shell-word.js';
 import { awaitedRunLines } from './awaited-run-text.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
@@ -20,7 +21,7 @@ import { inputLines } from './parameter-text.js';
 import { isPolling, pollLines, withoutRepeatedChecks } from './poll-text.js';
 import { secretLines } from './secret-text.js';
 import { awaitsOnlySignals, promptText, signalLines } from './signal-text.js';
-import { callerAndWaitLines, isSuspension, suspensionText } from './suspension-text.js';
+import { callerAndWaitLines, suspensionTag } from './suspension-text.js';
 import { duration, localTime } from './times.js';
 
 /** Formats a task in one line: the command as it would be typed, the HTTP request, or the job's name and handler. */
@@ -48,7 +49,7 @@ function handlerText(handler: string, name: string | undefined): string {
 export function taskWithProgress(job: Job): string {
   const { jobId, spec, parts } = job;
   if (isPolling(job)) return `[polling] ${taskText(spec)}`;
-  const suspension = suspensionText(job);
+  const suspension = suspensionTag(job);
   if (suspension !== undefined) return `[${suspension}] ${taskText(spec)}`;
   if (parts === undefined) return taskText(spec);
   const progress = `${parts.succeeded + parts.skipped}/${parts.size}`;

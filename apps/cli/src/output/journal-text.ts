@@ -1,13 +1,22 @@
 import type { Job } from '@synod/client';
+import {
+  byUrgency,
+  consequenceText,
+  entryPhaseOf,
+  errorText,
+  isSelect,
+  keptSignalText,
+  phaseText,
+  signalText,
+  sourcesText,
+  winnerText,
+} from '@synod/wire/display';
 import stringWidth from 'string-width';
 import { counted } from '../text/counted.js';
 import { shortened } from '../text/shortened.js';
 import { storedText } from '../values/value-text.js';
 import { paintState, type Paint } from './colours.js';
 import { messageLines } from './message-text.js';
-import { sourcesText, winnerText } from './select-text.js';
-import { signalText } from './signal-text.js';
-import { awaitedEntry } from './suspension-text.js';
 import { duration, localTime } from './times.js';
 
 type Entry = NonNullable<Job['journal']>['entries'][number];
@@ -58,21 +67,11 @@ function shownIndexes(entries: readonly Entry[]): Set<number> {
   ]);
 }
 
-/**
- * A wait stays open in the journal if its job ends first. It is then shown as unfinished. A `start` stays
- * open until it is selected, so it is shown by its job's state.
- */
-function entryStateOf({ finishedAtMs }: Job, { kind, state, cancelled, children }: Entry): string {
-  if (cancelled) return 'cancelled';
-  if (kind === 'start') return children[0]?.state ?? (finishedAtMs === undefined ? 'started' : 'unfinished');
-  return state === 'waiting' && finishedAtMs !== undefined ? 'unfinished' : state;
-}
-
 function cellsOf(job: Job, entry: Entry): string[] {
   const { name, kind, state, startedAtMs, finishedAtMs } = entry;
   const isUnselected = kind === 'start' && state === 'waiting';
   const took = state === 'kept' || isUnselected ? '-' : duration(startedAtMs, finishedAtMs);
-  return [name, kind, entryStateOf(job, entry), localTime(startedAtMs), took];
+  return [name, kind, phaseText(entryPhaseOf(job, entry) ?? state), localTime(startedAtMs), took];
 }
 
 function columnWidths(rows: readonly (readonly string[])[]): number[] {
@@ -96,32 +95,18 @@ function outcomeText(job: Job, entry: Entry): string {
   const { kind, state, value, error, signal, untilMs, children, messages = [], tries = 0 } = entry;
   const texts = [
     state === 'kept' && keptSignalText(job, entry.name),
-    winnerText(entry) || sourcesText(entry),
+    isSelect(entry) && (winnerText(entry) ?? sourcesText(entry)),
     state === 'waiting' && untilMs !== undefined && `until ${localTime(untilMs)}`,
     (tries > 1 || (tries === 1 && state !== 'succeeded')) && counted(tries, 'try', 'tries'),
     kind === 'receive' && state === 'succeeded' && counted(messages.length, 'message', 'messages'),
     kind === 'callAll' && countsText(children),
     signal !== undefined && shortened(signalText(signal), MAX_ERROR_CHARACTERS),
     // The error of a rejected signal only repeats who rejected it, and that of a start repeats its job's error.
-    error !== undefined && signal === undefined && (kind !== 'start' || children.length === 0) && errorText(error),
+    error !== undefined && signal === undefined && (kind !== 'start' || children.length === 0) && shortErrorText(error),
     entry.valueRef ? storedText(entry.valueRef) : shortened(value, MAX_VALUE_CHARACTERS),
-    entry.caught && 'the handler went on',
+    consequenceText(entry),
   ];
   return texts.filter(Boolean).join('; ');
-}
-
-/** A signal with a misspelt name is kept like an early one, so the text says when the handler didn't ask for it. */
-function keptSignalText(job: Job, name: string): string {
-  const selects = job.journal?.entries.filter(({ signals }) => signals?.includes(name)) ?? [];
-  const won = selects.find(({ winner }) => winner?.kind === 'signal' && winner.name === name);
-  if (won !== undefined) return `it won ${won.name}, and stays given`;
-  if (selects.length > 0) return 'it came too late for its select, and stays given';
-  if (job.finishedAtMs !== undefined) return 'not used: the handler never waited for this signal';
-  const awaited = awaitedEntry(job);
-  const signals = awaited?.kind === 'signal' ? [awaited.name] : (awaited?.signals ?? []);
-  return signals.length > 0
-    ? `not used so far: the handler waits for the signal ${signals.join(' or ')}`
-    : 'kept until the handler waits for it';
 }
 
 function countsText(children: readonly CalledJob[]): string {
@@ -134,10 +119,7 @@ function countsText(children: readonly CalledJob[]): string {
 
 /** Lists a call's jobs. If there are too many, it prefers those that failed, and then those that are unfinished. */
 function childLines({ children }: Entry, paint: Paint): string[] {
-  const failed = children.filter(({ error }) => error !== undefined);
-  const unfinished = children.filter(({ state }) => state === undefined);
-  const succeeded = children.filter(({ state, error }) => state !== undefined && error === undefined);
-  const shown = new Set([...failed, ...unfinished, ...succeeded].slice(0, MAX_CHILDREN));
+  const shown = new Set(byUrgency(children).slice(0, MAX_CHILDREN));
   const lines = children.filter((child) => shown.has(child)).map((child) => childText(child, paint));
   const omitted = children.length - lines.length;
   if (omitted > 0) lines.push(`… ${counted(omitted, 'more job', 'more jobs')}; see --output json`);
@@ -147,10 +129,10 @@ function childLines({ children }: Entry, paint: Paint): string[] {
 function childText({ jobId, state, result, resultRef, error }: CalledJob, paint: Paint): string {
   if (jobId === '') return 'a job that the next attempt creates again';
   const value = resultRef ? storedText(resultRef) : Buffer.from(result).toString().replaceAll('\n', ' ');
-  const outcome = error === undefined ? shortened(value, MAX_VALUE_CHARACTERS) : errorText(error);
+  const outcome = error === undefined ? shortened(value, MAX_VALUE_CHARACTERS) : shortErrorText(error);
   return `job ${jobId}: ${paintState(paint, state ?? 'unfinished')}${outcome && `, ${outcome}`}`;
 }
 
-function errorText({ type, message }: NonNullable<Entry['error']>): string {
-  return shortened([type, message].filter((text) => text !== '').join(': '), MAX_ERROR_CHARACTERS);
+function shortErrorText(error: NonNullable<Entry['error']>): string {
+  return shortened(errorText(error), MAX_ERROR_CHARACTERS);
 }

@@ -1,8 +1,8 @@
 import type { FiringDecision, JobSpec, Schedule, ScheduleSpec } from '@synod/client';
 import { offsetMsAt } from '@synod/cron';
 import { KEEP_RUNS_DEFAULT } from '@synod/wire';
+import { outcomePhaseOf, phaseText } from '@synod/wire/display';
 import { counted } from '../text/counted.js';
-import { FAILED_AS_EXPECTED, stateWithFailures } from './child-jobs-text.js';
 import { declaredValueLines } from '../values/value-text.js';
 import { containerLines } from './container-text.js';
 import { filesLines } from './files-text.js';
@@ -104,9 +104,7 @@ function childLines({ workflow, array, broadcast }: JobSpec): [string, string][]
 
 /** Formats the state of the schedule's last job, and whether the schedule is late. */
 export function lastText({ lastResult, lateSinceMs }: Schedule): string {
-  const state = lastResult?.expectedError
-    ? FAILED_AS_EXPECTED
-    : lastResult && stateWithFailures(lastResult.state, lastResult.allowedFailures);
+  const state = lastResult && phaseText(outcomePhaseOf(lastResult));
   return [state ?? [], lateSinceMs === undefined ? [] : 'late'].flat().join(', ') || '-';
 }
 

@@ -1,4 +1,5 @@
-import type { Job, Parts, Signal, StepStatus, WaitTaskSpec } from '@synod/client';
+import type { Job, Parts, StepStatus, WaitTaskSpec } from '@synod/client';
+import { signalText } from '@synod/wire/display';
 import { localTime } from './times.js';
 
 const MAX_SHOWN_STEPS = 10;
@@ -9,13 +10,6 @@ type InnerSignal = NonNullable<Parts['innerSignals']>[number];
 /** Formats a step's prompt in one line, with a leading separator. Empty if the step has no prompt. */
 export function promptText({ prompt }: WaitTaskSpec): string {
   return prompt ? `: ${JSON.stringify(prompt)}` : '';
-}
-
-/** Says what a signal decided and who gave it, such as `approved by anna: looks good`. */
-export function signalText({ rejected, principal, sender, reason }: Signal): string {
-  const who = [principal, sender].filter((name) => name !== '').join(', ');
-  const decision = rejected ? 'rejected' : 'approved';
-  return `${decision}${who === '' ? '' : ` by ${who}`}${reason === '' ? '' : `: ${reason}`}`;
 }
 
 /** Says that a step waits for a signal, or which signal it was given. Empty for other steps. */

@@ -1,7 +1,7 @@
-import type { Attempt, Job } from '@synod/client';
+import type { Job } from '@synod/client';
+import { awaitedEntry, awaitedMessageText, isSelect, sourcesText, suspensionText } from '@synod/wire/display';
 import { counted } from '../text/counted.js';
 import { shellWord } from '../text/shell-word.js';
-import { sourcesText } from './select-text.js';
 import { signalCommand } from './signal-text.js';
 import { localTime, shortLocalTime } from './times.js';
 
@@ -18,25 +18,12 @@ export function callerAndWaitLines(job: Job): [string, string][] {
 }
 
 /** Names the wait of a suspended job in a few words, for a list. Returns undefined for other jobs. */
-export function suspensionText(job: Job): string | undefined {
+export function suspensionTag(job: Job): string | undefined {
   const entry = awaitedEntry(job);
   if (entry === undefined) return undefined;
-  if (entry.kind === 'sleep') return `sleep ${entry.name}, until ${shortLocalTime(job.waitsUntilMs)}`;
-  if (entry.kind === 'step') return `retries ${entry.name} at ${shortLocalTime(job.waitsUntilMs)}`;
-  if (entry.kind === 'receive') return `awaits a message in ${entry.name}`;
-  if (entry.kind === 'select') return `awaits select ${entry.name}`;
-  if (entry.kind === 'cancelCall') return `cancels call ${entry.calls?.[0]}`;
-  return `awaits ${entry.kind === 'signal' ? 'signal' : 'call'} ${entry.name}`;
-}
-
-/** Whether the attempt ended because its handler reached a durable wait. The API reports that as a snooze. */
-export function isSuspension({ spec }: Job, { state, snoozeMs }: Attempt): boolean {
-  return spec.handler !== undefined && spec.poll === undefined && state === 'snoozed' && snoozeMs === undefined;
-}
-
-/** The journal entry that a suspended job waits for. */
-export function awaitedEntry({ journal }: Job): Entry | undefined {
-  return journal?.entries.find(({ name, state }) => name === journal.waitsFor && state === 'waiting');
+  const text = suspensionText(entry);
+  if (entry.kind === 'sleep') return `${text}, until ${shortLocalTime(job.waitsUntilMs)}`;
+  return entry.kind === 'step' ? `${text} at ${shortLocalTime(job.waitsUntilMs)}` : text;
 }
 
 function waitText(job: Job, entry: Entry): string {
@@ -46,10 +33,9 @@ function waitText(job: Job, entry: Entry): string {
   if (kind === 'sleep') return `the end of the sleep ${name}${until}\nto end it now: synod job retry ${jobId}`;
   if (kind === 'step') return `try ${tries + 1} of the step ${name}${until}\nto try it now: synod job retry ${jobId}`;
   if (kind === 'receive') {
-    const wanted = topics.length === 0 ? 'any topic' : `the topic ${topics.join(' or ')}`;
-    return `a message with ${wanted}, in ${name}${until}\n${sendCommand(jobId, topics[0] ?? 'TOPIC')}`;
+    return `${awaitedMessageText(entry)}, in ${name}${until}\n${sendCommand(jobId, topics[0] ?? 'TOPIC')}`;
   }
-  if (kind === 'select' || kind === 'cancelCall') {
+  if (isSelect(entry)) {
     return [`${sourcesText(entry)}, in ${name}${until}`, ...selectCommands(job, entry)].join('\n');
   }
   if (kind === 'signal') {

@@ -1,6 +1,6 @@
 // Rewords the API's errors for people who have filled in a form, and have never seen the request.
 import { exactly } from '../text/durations.js';
-import { spaced } from '../text/format.js';
+import { capitalized, spaced } from '../text/format.js';
 
 /** The body of an error response from a coordinator. */
 export interface Refusal {
@@ -100,7 +100,7 @@ function labelOf(field: string): string {
   const names = field.replaceAll(/\[.*?\]/g, '').split('.');
   const [listed] = names.flatMap((_, start) => LABELS.get(names.slice(start).join('.')) ?? []);
   const words = spaced((names.at(-1) ?? '').replace(/Ms$/, ''));
-  return listed ?? words.charAt(0).toUpperCase() + words.slice(1);
+  return listed ?? capitalized(words);
 }
 
 /** Writes milliseconds as forms take them: `an integer from 1000 to 60000 ms` becomes `from 1s to 1m`. */

@@ -1,3 +1,4 @@
+import { awaitedEntry, signalsText } from '@synod/wire/display';
 import type { ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
@@ -6,9 +7,7 @@ import { Description } from '../components/description.js';
 import { Facts } from '../components/layout.js';
 import { Ago, Took } from '../components/marks.js';
 import { useAncestors } from '../job/job-crumbs.js';
-import { awaitedEntry } from '../journal/entries.js';
 import { SelectButtons } from '../journal/select-details.js';
-import { signalsText } from '../journal/selects.js';
 import { counted } from '../text/format.js';
 import { jobTitle, nameInRun } from '../text/job-title.js';
 import { timeOf } from '../text/times.js';

@@ -1,23 +1,24 @@
+import { phaseOf, phaseText } from '@synod/wire/display';
 import { Fragment, type ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Job } from '../api/types.js';
 import { nowMs } from '../live/changes.js';
 import { roughly } from '../text/durations.js';
-import { outdatedOf, stateOf } from '../text/jobs.js';
+import { outdatedOf } from '../text/jobs.js';
 import { relative, timeOf, type TimeMs } from '../text/times.js';
-import { number, spaced } from '../text/format.js';
+import { number } from '../text/format.js';
 import { toneOf } from './tones.js';
 
 export function Badge({ word = 'unknown' }: { word: string | undefined }) {
-  return <span class={`badge ${toneOf(word)}`}>{spaced(word)}</span>;
+  return <span class={`badge ${toneOf(word)}`}>{phaseText(word)}</span>;
 }
 
 /** The state of a job, and a second badge if it is an outdated run. */
 export function JobBadges({ job }: { job: Job }) {
   return (
     <>
-      <Badge word={stateOf(job)} />
+      <Badge word={phaseOf(job)} />
       {job.outdated && (
         <>
           {' '}

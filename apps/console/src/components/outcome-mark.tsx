@@ -1,4 +1,4 @@
-import { spaced } from '../text/format.js';
+import { phaseText } from '@synod/wire/display';
 import { Icon, type IconName } from './icon.js';
 import { toneOf, type Tone } from './tones.js';
 
@@ -22,6 +22,7 @@ const CLOCK_STATES = new Set([
   'polling',
   'selecting',
   'sleeping',
+  'started',
 ]);
 
 /** The icon that distinguishes a state without its colour. */
@@ -39,7 +40,7 @@ interface Props {
 }
 
 /** A small square that shows a state by colour, icon and name. The CSS variable `--mark` sets its size. */
-export function OutcomeMark({ state = 'unknown', label = spaced(state) }: Props) {
+export function OutcomeMark({ state = 'unknown', label = phaseText(state) }: Props) {
   return (
     <span class={`outcome-mark ${toneOf(state)}`} role="img" aria-label={label} title={label}>
       <Icon name={iconOf(state)} />

@@ -21,6 +21,7 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
     'candidate',
     'cancelling',
     'cleaningUp',
+    'stopping',
     'awaitsRetry',
     'awaitsStore',
     'leaves',
@@ -32,7 +33,7 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
   ],
   stale: ['outdated'],
   busy: ['assigned', 'starting', 'running', 'leader', 'joins'],
-  good: ['succeeded', 'online', 'active', 'free'],
+  good: ['succeeded', 'markedSucceeded', 'online', 'active', 'free'],
   idle: [],
 };
 

@@ -1,9 +1,9 @@
+import { isSuspension } from '@synod/wire/display';
 import { useRef } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
 import { read } from '../api/requests.js';
 import type { Attempt, Job, Lines } from '../api/types.js';
 import { toneOf } from '../components/tones.js';
-import { isSuspension } from '../journal/entries.js';
 import { useLive } from '../live/use-live.js';
 import { lastProgress, progressBefore, type ReportedProgress } from './progress-line.js';
 

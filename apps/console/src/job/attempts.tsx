@@ -1,9 +1,9 @@
+import { isSuspension } from '@synod/wire/display';
 import { withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Attempt, Job } from '../api/types.js';
 import { Card } from '../components/layout.js';
 import { Badge, Took } from '../components/marks.js';
-import { isSuspension } from '../journal/entries.js';
 import { here } from '../shell/router.js';
 import { roughly } from '../text/durations.js';
 import { endOf } from '../text/jobs.js';

@@ -1,3 +1,4 @@
+import { stoppingPhaseOf } from '@synod/wire/display';
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import type { Job } from '../api/types.js';
@@ -6,7 +7,7 @@ import { exactly } from '../text/durations.js';
 
 /** A button that cancels a job, or stops the clean-up of a job that was cancelled before. */
 export function CancelButton({ job }: { job: Job }) {
-  const isCleaningUp = job.cleanUp?.state === 'running';
+  const isCleaningUp = stoppingPhaseOf(job) === 'cleaningUp';
   return (
     <DialogButton class="bad" dialog={isCleaningUp ? <ForceDialog job={job} /> : <CancelDialog job={job} />}>
       {isCleaningUp ? 'Stop cleaning up' : 'Cancel'}

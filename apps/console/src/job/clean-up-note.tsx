@@ -1,39 +1,40 @@
+import { cleanUpPhaseOf, overlapText, UNFINISHED_CLEAN_UP_REASONS } from '@synod/wire/display';
 import type { Job } from '../api/types.js';
 import { Ago } from '../components/marks.js';
-
-const CAUSES = {
-  failed: 'it failed',
-  timedOut: 'its time ran out',
-  aborted: 'the cancellation was forced',
-  overlapped: 'some work may not have been undone',
-};
+import { sentence } from '../text/format.js';
 
 /** Says how far the handler of a cancelled or failed job has come with cleaning up. */
-export function CleanUpNote({ job: { cleanUp, waitReason } }: { job: Job }) {
-  if (cleanUp?.state === undefined) return null;
-  if (cleanUp.state === 'finished') return <p class="note good">The handler has finished cleaning up.</p>;
+export function CleanUpNote({ job }: { job: Job }) {
+  const { cleanUp } = job;
+  const phase = cleanUpPhaseOf(job);
+  if (cleanUp === undefined || phase === undefined || phase === 'unknown') return null;
   const cause = cleanUp.failure ? 'The job has failed' : 'The job was cancelled';
-  if (cleanUp.awaitsCalledJobs) return <p class="note warn">{cause}, and cleans up when its called jobs have ended.</p>;
-  if (waitReason === 'uniqueKey') return <p class="note warn">{cause}, and cleans up when its unique key is free.</p>;
-  if (cleanUp.heldSinceMs !== undefined) {
-    return <p class="note warn">{cause}, and its clean-up waits to run. Its time stands still meanwhile.</p>;
+  switch (phase) {
+    case 'awaitsCalledJobs':
+      return <p class="note warn">{cause}, and cleans up when its called jobs have ended.</p>;
+    case 'awaitsUniqueKey':
+      return <p class="note warn">{cause}, and cleans up when its unique key is free.</p>;
+    case 'awaitsAttempt':
+      return <p class="note warn">{cause}, and its clean-up waits to run. Its time stands still meanwhile.</p>;
+    case 'running':
+      return (
+        <p class="note warn">
+          {cause}, and its handler is cleaning up. Its time ends <Ago timeMs={cleanUp.deadlineMs} />.
+        </p>
+      );
+    case 'finished':
+      return <p class="note good">The handler has finished cleaning up.</p>;
+    case 'failed':
+    case 'timedOut':
+    case 'aborted':
+    case 'overlapped':
+      return (
+        <p class="note bad">
+          The handler has not finished cleaning up: {UNFINISHED_CLEAN_UP_REASONS[phase]}.
+          {cleanUp.overtook && ` ${sentence(overlapText(cleanUp.overtook))}`}
+        </p>
+      );
   }
-  if (cleanUp.state === 'running') {
-    return (
-      <p class="note warn">
-        {cause}, and its handler is cleaning up. Its time ends <Ago timeMs={cleanUp.deadlineMs} />.
-      </p>
-    );
-  }
-  const { overtook } = cleanUp;
-  const steps = (overtook?.steps ?? []).map((name) => ` “${name}”`).join(',');
-  return (
-    <p class="note bad">
-      The handler has not finished cleaning up: {CAUSES[cleanUp.state]}.
-      {overtook &&
-        ` The clean-up began while attempt ${overtook.attempt} of ${overtook.jobId} was still running${steps}.`}
-    </p>
-  );
 }
 
 /** Says that another job has stopped waiting for this job's handler. */

@@ -1,4 +1,5 @@
 import { jobFile } from '@synod/job-file/browser';
+import { phaseOf } from '@synod/wire/display';
 import { useContext } from 'preact/hooks';
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
@@ -10,7 +11,7 @@ import { JobFileButton } from '../components/job-file-button.js';
 import { RetryCalledJobDialog } from '../journal/retry-buttons.js';
 import { navigate } from '../shell/router.js';
 import { ResubmitDialog } from '../start/resubmit-dialog.js';
-import { hasEnded, stateOf } from '../text/jobs.js';
+import { hasEnded } from '../text/jobs.js';
 import { CancelButton } from './cancel-button.js';
 import { retryJob, showRetriedJob } from './retry-job.js';
 import { isCleanedUp } from './retry-obstacle.js';
@@ -42,7 +43,9 @@ export function JobActions({ job }: { job: Job }) {
     job.waitReason !== 'scheduleRun' &&
     job.waitReason !== 'stoppedHandler' &&
     job.waitReason !== 'uniqueKey';
-  const canRetry = canRunNow || (run !== undefined && stateOf(job) !== 'succeeded' && !isCleanedUp(job));
+  const phase = phaseOf(job);
+  const isDone = phase === 'succeeded' || phase === 'markedSucceeded';
+  const canRetry = canRunNow || (run !== undefined && !isDone && !isCleanedUp(job));
   return (
     <>
       {canRetry && may('retryJob', spec?.queue) && <RetryButton job={job} />}

@@ -1,3 +1,4 @@
+import { signalText } from '@synod/wire/display';
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Explanation, Job } from '../api/types.js';
@@ -19,7 +20,7 @@ import { toneOf } from '../components/tones.js';
 import { parameter } from '../shell/router.js';
 import { exactly } from '../text/durations.js';
 import { jobName, jobTitle } from '../text/job-title.js';
-import { containerFacts, filesOf, outcomeOf, secretsOf, signalOf, taskOf } from '../text/jobs.js';
+import { containerFacts, filesOf, outcomeOf, secretsOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { pairs, size } from '../text/format.js';
 import { AwaitedRuns } from '../workflow/awaited-runs.js';
@@ -229,7 +230,7 @@ function Origin({ job }: { job: Job }) {
           Took: (job.parts ?? job.journal?.restarts) && job.startedAtMs && <RanFor job={job} />,
           'Submitted by': job.submitter,
           Caller: job.principal,
-          Signal: job.signal && signalOf(job.signal),
+          Signal: job.signal && signalText(job.signal),
           File: job.file,
           ...containerFacts(spec),
           'Files sent': filesOf(spec),

@@ -1,10 +1,10 @@
+import { byUrgency, errorText } from '@synod/wire/display';
 import { useState } from 'preact/hooks';
 import type { CalledJob } from '../api/types.js';
 import { LinkTo } from '../components/marks.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
 import { StoredValue } from '../job/stored-value.js';
 import { counted, decoded, number, size } from '../text/format.js';
-import { byUrgency, errorText } from './entries.js';
 import { Value } from './value.js';
 
 const SHOWN_AT_FIRST = 5;

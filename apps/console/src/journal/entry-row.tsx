@@ -1,21 +1,27 @@
+import {
+  awaitedMessageText,
+  consequenceText,
+  entryPhaseOf,
+  errorText,
+  isSelect,
+  keptSignalText,
+  signalText,
+} from '@synod/wire/display';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Job, JournalEntry } from '../api/types.js';
 import { Ago } from '../components/marks.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
 import { StoredValue } from '../job/stored-value.js';
-import { spaced } from '../text/format.js';
-import { signalOf } from '../text/jobs.js';
+import { sentence, spaced } from '../text/format.js';
 import { timeOf } from '../text/times.js';
 import type { Span } from '../workflow/step-spans.js';
 import type { TimeScale } from '../workflow/time-scale.js';
 import { Bars, Total } from '../workflow/timeline-row.js';
 import { CalledJobs } from './called-jobs.js';
-import { consequenceOf, entryStateOf, errorText, keptSignalText } from './entries.js';
 import { Messages } from './messages.js';
 import { RetryFromEntry } from './retry-buttons.js';
 import { SelectDetails } from './select-details.js';
-import { isSelect } from './selects.js';
 import { SendMessageButton } from './send-message.js';
 import { Value } from './value.js';
 
@@ -36,7 +42,7 @@ export function EntryRow({ job, entry, span, scale }: Props) {
     <li>
       <div class="gantt-row">
         <div class="gantt-name">
-          <OutcomeMark state={entryStateOf(job, entry)} />
+          <OutcomeMark state={entryPhaseOf(job, entry)} />
           <span class="mono journal-name" title={name}>
             {name}
           </span>
@@ -57,19 +63,8 @@ export function EntryRow({ job, entry, span, scale }: Props) {
 }
 
 function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
-  const {
-    kind = 'unknown',
-    state,
-    value,
-    error,
-    signal,
-    prompt,
-    untilMs,
-    children,
-    topics = [],
-    messages = [],
-  } = entry;
-  const consequence = consequenceOf(entry);
+  const { kind = 'unknown', state, value, error, signal, prompt, untilMs, children, messages = [] } = entry;
+  const consequence = consequenceText(entry);
   const isOpen = state === 'waiting' && job.finishedAtMs === undefined;
   return (
     <div class="journal-outcome">
@@ -77,7 +72,7 @@ function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
       {isSelect(entry) && !entry.cancelled && <SelectDetails job={job} entry={entry} isOpen={isOpen} />}
       {isOpen && kind === 'receive' && (
         <div class="row">
-          <p>It waits for {topics.length > 0 ? `the topic ${topics.join(' or ')}` : 'a message with any topic'}.</p>
+          <p>It waits for {awaitedMessageText(entry)}.</p>
           <SendMessageButton job={job} entry={entry} />
         </div>
       )}
@@ -90,10 +85,10 @@ function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
         <small>No select has taken this outcome.</small>
       )}
       {state === 'waiting' && kind !== 'start' && !isOpen && <p>The job ended before this wait did.</p>}
-      {state === 'kept' && <strong>{keptSignalText(job, entry.name)}</strong>}
-      {signal && <p>{signalOf(signal)}</p>}
+      {state === 'kept' && <strong>{sentence(keptSignalText(job, entry.name))}</strong>}
+      {signal && <p>{signalText(signal)}</p>}
       {error && !signal && (kind !== 'start' || children.length === 0) && <Value text={errorText(error)} />}
-      {consequence && <small>{consequence}</small>}
+      {consequence && <small>{sentence(consequence)}</small>}
       {value && <Value text={value} />}
       {entry.valueRef && <StoredValue jobId={job.jobId} value={entry.valueRef} fileName={`${entry.name}.json`} />}
       {kind === 'receive' && state === 'succeeded' && messages.length === 0 && <p>No message came in time.</p>}

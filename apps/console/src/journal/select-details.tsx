@@ -1,3 +1,4 @@
+import { sourcesText, winnerText } from '@synod/wire/display';
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
@@ -5,7 +6,7 @@ import type { Job, JournalEntry } from '../api/types.js';
 import { HandlerFacts } from '../approvals/handler-facts.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
 import { Field, useFields } from '../components/fields.js';
-import { sourcesText, winnerText } from './selects.js';
+import { sentence } from '../text/format.js';
 import { SendMessageButton } from './send-message.js';
 
 /** Shows the sources and the winner of a `select` or `cancelCall`. */
@@ -14,7 +15,7 @@ export function SelectDetails({ job, entry, isOpen }: { job: Job; entry: Journal
   return (
     <>
       <p>
-        {isOpen ? 'It waits' : 'It waited'} for {sourcesText(entry)}. {winner && <strong>{winner}</strong>}
+        {isOpen ? 'It waits' : 'It waited'} for {sourcesText(entry)}. {winner && <strong>{sentence(winner)}</strong>}
       </p>
       {isOpen && <SelectButtons job={job} entry={entry} />}
     </>

@@ -1,3 +1,4 @@
+import { phaseOf, signalText } from '@synod/wire/display';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
@@ -14,7 +15,7 @@ import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { here } from '../shell/router.js';
 import { counted, number, pairs } from '../text/format.js';
-import { allowedFailuresOf, awaitedDaysOf, hasEnded, outcomeOf, signalOf, stateOf } from '../text/jobs.js';
+import { allowedFailuresOf, awaitedDaysOf, hasEnded, outcomeOf } from '../text/jobs.js';
 import { AwaitedRuns } from '../workflow/awaited-runs.js';
 import { FailureOutput } from '../workflow/child-jobs.js';
 import { childNoun } from '../workflow/definition-steps.js';
@@ -70,7 +71,7 @@ function Outcome({ job, params }: { job: Job; params: string }) {
   return (
     <>
       <p class="row run-facts">
-        <Badge word={stateOf(job)} />
+        <Badge word={phaseOf(job)} />
         <RanFor job={job} />
         {attempt > 1 && <span>{counted(attempt, 'attempt')}</span>}
         {parts && (
@@ -82,13 +83,13 @@ function Outcome({ job, params }: { job: Job; params: string }) {
       </p>
       <OutdatedNote job={job} />
       {job.attemptsNotKept && <AttemptsNotKept />}
-      {explanation && <p class={`note ${toneOf(stateOf(job))}`}>{explanation}</p>}
+      {explanation && <p class={`note ${toneOf(phaseOf(job))}`}>{explanation}</p>}
     </>
   );
 }
 
 function explanationOf(job: Job): string | undefined {
-  if (job.signal) return signalOf(job.signal);
+  if (job.signal) return signalText(job.signal);
   if (job.journal?.waitsFor !== undefined) return suspensionOf(job);
   if (job.waitReason === 'signal') return job.spec?.wait?.prompt;
   if (job.waitReason === 'scheduleRun' && job.awaitedRun)

@@ -1,3 +1,4 @@
+import { phaseText } from '@synod/wire/display';
 import { useState } from 'preact/hooks';
 import { withBase } from '../api/public-url.js';
 import type { Run, RunList } from '../api/types.js';
@@ -8,7 +9,7 @@ import { OutcomeMark } from '../components/outcome-mark.js';
 import type { Live } from '../live/use-live.js';
 import { here, parameter } from '../shell/router.js';
 import { roughly } from '../text/durations.js';
-import { counted, number, spaced } from '../text/format.js';
+import { counted, number } from '../text/format.js';
 import { RunDetails } from './run-details.js';
 import { RunGrid } from './run-grid.js';
 import { hasFailed, runStateOf, stepStateOf } from './run-text.js';
@@ -108,7 +109,7 @@ function StateLegend({ runs, steps }: Pick<RunList, 'runs' | 'steps'>) {
         .sort()
         .map((state) => (
           <span key={state}>
-            <OutcomeMark state={state} /> {spaced(state)}
+            <OutcomeMark state={state} /> {phaseText(state)}
           </span>
         ))}
     </p>

@@ -1,6 +1,7 @@
+import { phaseText } from '@synod/wire/display';
 import type { Run } from '../api/types.js';
 import { roughly } from '../text/durations.js';
-import { pairs, spaced } from '../text/format.js';
+import { pairs } from '../text/format.js';
 import { hasEnded, detailedState, outdatedOf } from '../text/jobs.js';
 import { dayOf, shortClockOf } from '../text/times.js';
 
@@ -58,7 +59,8 @@ export function runName(run: Run): string {
 
 /** Describes a run in one line, such as `2026-12-20 02:00: failed at load, 3 min, region=eu`. */
 export function runSummary(run: Run): string {
-  const outcome = hasFailed(run) && run.failedStep ? `failed at ${run.failedStep}` : spaced(detailedState(run) ?? '');
+  const outcome =
+    hasFailed(run) && run.failedStep ? `failed at ${run.failedStep}` : phaseText(detailedState(run) ?? '');
   const details = [outcome, run.durationMs && roughly(run.durationMs), pairs(run.params), outdatedOf(run)];
   return `${runName(run)}: ${details.filter(Boolean).join(', ')}`;
 }

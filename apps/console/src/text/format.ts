@@ -21,6 +21,15 @@ export function spaced(word: string): string {
   return word.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
 
+export function capitalized(phrase: string): string {
+  return phrase.charAt(0).toUpperCase() + phrase.slice(1);
+}
+
+/** Turns a phrase into a sentence, with a capital letter and a full stop. */
+export function sentence(phrase: string): string {
+  return `${capitalized(phrase)}.`;
+}
+
 export function pairs(labels: Readonly<Record<string, string>> = {}): string {
   return Object.entries(labels)
     .map(([key, value]) => `${key}=${value}`)

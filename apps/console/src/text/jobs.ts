@@ -1,3 +1,4 @@
+import { outcomePhaseOf, turnPhaseOf } from '@synod/wire/display';
 import type { Attempt, AwaitedRun, Job, JobSpec } from '../api/types.js';
 import { allStepsOf } from '../workflow/definition-steps.js';
 import { counted, spaced } from './format.js';
@@ -63,28 +64,10 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
   return ['succeeded', 'failed', 'cancelled', 'expired'].includes(state);
 }
 
-/** The job's state for display, including derived states such as `awaitsApproval`, `polling` and `cancelling`. */
-export function stateOf(job: Job): string | undefined {
-  if (job.waitReason === 'signal') return 'awaitsApproval';
-  if (job.cleanUp?.state === 'running') return 'cleaningUp';
-  if (job.waitReason === 'message') return 'awaitsMessage';
-  if (job.waitReason === 'stepBackOff') return 'awaitsRetry';
-  if (job.waitReason === 'valueStore') return 'awaitsStore';
-  if (job.waitReason === 'sleep') return 'sleeping';
-  if (job.waitReason === 'call') return 'awaitsCall';
-  if (job.waitReason === 'select') return 'selecting';
-  if (job.waitReason === 'scheduleRun') return job.awaitedRun?.status === 'ready' ? 'awaitsTurn' : 'awaitsRun';
-  if (job.waitReason === 'snooze' && job.spec?.poll) return 'polling';
-  if (job.skipped) return 'skipped';
-  if (job.expectedError) return 'failedAsExpected';
-  return job.cancelRequested && !hasEnded(job)
-    ? 'cancelling'
-    : detailedState({ state: job.state, allowedFailures: job.parts?.allowedFailures, turn: job.parts?.turn });
-}
-
 interface Outcome {
   readonly state?: string | undefined;
   readonly allowedFailures?: number | undefined;
+  readonly expectedError?: boolean | undefined;
   readonly turn?: string | undefined;
 }
 
@@ -92,9 +75,8 @@ interface Outcome {
  * The state of a run or a step for display. It tells a success with allowed failures from a plain one, and a run that
  * has given up its turn from one that works.
  */
-export function detailedState({ state, allowedFailures, turn }: Outcome): string | undefined {
-  if (state === 'running' && turn) return turn === 'wanted' ? 'awaitsTurn' : 'awaitsRun';
-  return state === 'succeeded' && allowedFailures ? 'succeededWithFailures' : state;
+export function detailedState({ state, allowedFailures, expectedError, turn }: Outcome): string | undefined {
+  return turnPhaseOf(state, turn) ?? outcomePhaseOf({ state, allowedFailures, expectedError });
 }
 
 /** Describes how an attempt ended. Returns an empty string while it is still running. */
@@ -112,12 +94,6 @@ export function outcomeOf({ state, cancelReason, attempts, parts }: Job): string
   // A cancelled job's last attempt succeeds if its handler cleans up, which is no reason for the cancellation.
   const isCleanUp = state === 'cancelled' && last?.state === 'succeeded';
   return cancelReason || parts?.failure || (last === undefined || isCleanUp ? '' : endOf(last));
-}
-
-/** Says what a signal decided and who gave it, such as `approved by anna: looks good`. */
-export function signalOf({ rejected, principal, sender, reason }: NonNullable<Job['signal']>): string {
-  const who = [principal, sender].filter(Boolean).join(', ');
-  return `${rejected ? 'rejected' : 'approved'}${who && ` by ${who}`}${reason && `: ${reason}`}`;
 }
 
 /** Counts what has failed with `allowFailure`, such as `2 allowed failures`. Undefined if nothing has. */

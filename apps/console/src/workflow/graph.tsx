@@ -1,3 +1,4 @@
+import { signalText } from '@synod/wire/display';
 import type { ComponentChildren as Children, RefObject } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { path } from '../api/paths.js';
@@ -7,7 +8,7 @@ import { Icon } from '../components/icon.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
 import { abridged, counted, number, spaced } from '../text/format.js';
-import { awaitedDaysOf, signalOf } from '../text/jobs.js';
+import { awaitedDaysOf } from '../text/jobs.js';
 import { fitGraph, MAX_FITTED } from './graph-fit.js';
 import { StepDescriptions } from './step-descriptions.js';
 import { focusOf, neighbourhoodOf, shownStateOf, type GraphStep } from './step-graph.js';
@@ -183,7 +184,7 @@ function labelOf(step: GraphStep): string {
     reason,
     awaitedSignal?.prompt,
     awaitedRun && `needs ${awaitedRun.schedule} for ${awaitedDaysOf(awaitedRun)}`,
-    signal && signalOf(signal),
+    signal && signalText(signal),
     always && 'always runs',
     ...Object.entries(needs).map(([need, end]) => `needs ${need} ${end}`),
   ]

@@ -343,14 +343,14 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
       await page.goto(`${base}/jobs/${jobId}`);
       await see(card('Journal'), 'Its next try is due');
       await press(page, 'Run now');
-      await see(card('Journal'), '2 tries', 'It waits for the topic guest');
+      await see(card('Journal'), '2 tries', 'It waits for a message with the topic guest');
       await press(page, 'Send a message');
       await fill(page, { Data: 'Ada' });
       await press(page, 'Send the message');
       await see(page.getByRole('dialog'), 'The data must be JSON');
       await fill(page, { Data: '"Ada"' });
       await confirm(page, 'Send the message');
-      await see(card('Journal'), '"Ada"', 'It waits for the topic paid');
+      await see(card('Journal'), '"Ada"', 'It waits for a message with the topic paid');
       await see(card('Mailbox'), '1 unread message', MARKUP);
 
       await press(page, 'Cancel');

@@ -30,10 +30,22 @@ it('job cancel --force says when it has ended the waits for a finished job', asy
 it.each([
   ['CLEAN_UP_STATE_RUNNING', /^clean-up: +running, until .*\n +to stop it: synod job cancel j1 --force$/m],
   ['CLEAN_UP_STATE_FINISHED', /^clean-up: +finished$/m],
-  ['CLEAN_UP_STATE_TIMED_OUT', /^clean-up: +not finished: it timed out$/m],
+  ['CLEAN_UP_STATE_TIMED_OUT', /^clean-up: +not finished: its time ran out$/m],
 ] as const)('job show describes a clean-up in the state %s', async (state, line) => {
   const cleanUp = { state, deadlineMs: 1_000 };
   cli.cluster.jobs.set('j1', { jobId: 'j1', spec: { handler: { handler: 'trip' } }, cleanUp });
   await expect(cli.run('job', 'show', 'j1')).resolves.toBe(0);
   expect(cli.io.stdout.text).toMatch(line);
+});
+
+it.each([
+  ['cancelling', undefined],
+  ['cleaning up', { state: 'CLEAN_UP_STATE_RUNNING' }],
+  ['cleaning up after a failure', { state: 'CLEAN_UP_STATE_RUNNING', failure: { message: 'lost' } }],
+  ['stopping after a failure', { state: 'CLEAN_UP_STATE_TIMED_OUT', failure: { message: 'lost' } }],
+] as const)('job show says of a job that has not stopped yet that it is %s', async (words, cleanUp) => {
+  const spec = { handler: { handler: 'trip' } };
+  cli.cluster.jobs.set('j1', { jobId: 'j1', spec, state: 'JOB_STATE_RUNNING', cancelRequested: true, cleanUp });
+  await expect(cli.run('job', 'show', 'j1')).resolves.toBe(0);
+  expect(cli.io.stdout.text).toMatch(new RegExp(`^state: +running, ${words}$`, 'm'));
 });

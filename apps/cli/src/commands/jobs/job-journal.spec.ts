@@ -45,7 +45,7 @@ describe('job show, for a job with a journal', () => {
     expect(await printed({ journal: { entries } })).toContain(
       'journal, 2 entries:\n' +
         '  charge  step  succeeded    2026-11-25 12:00:00  350ms  {"id":7}\n' +
-        '  mail    step  interrupted  2026-11-25 12:00:00  350ms  Bounce: no inbox\n',
+        '  mail    step  interrupted  2026-11-25 12:00:00  350ms  Bounce: no inbox; the next attempt runs this step again\n',
     );
   });
 
@@ -68,7 +68,7 @@ describe('job show, for a job with a journal', () => {
     const charge = entry('charge', { ...WAITING, tries: 2, error: { type: 'Busy', message: '503' } });
     const text = await printed(suspended('WAIT_REASON_STEP_BACK_OFF', charge));
     expect(text).toMatch(/^waits for: +try 3 of the step charge\n +to try it now: synod job retry j1$/m);
-    expect(text).toMatch(/charge +step +waiting .* 2 tries; Busy: 503$/m);
+    expect(text).toMatch(/charge +step +awaits retry .* 2 tries; Busy: 503$/m);
   });
 
   it('lists received messages, and prints the command that sends an awaited one', async () => {
@@ -97,7 +97,9 @@ describe('job show, for a job with a journal', () => {
 
   it('marks the entry that a cancellation has hit, and that the handler went on', async () => {
     const entries = [entry('book', { state: 'JOURNAL_ENTRY_STATE_FAILED', cancelled: true, caught: true })];
-    expect(await printed({ journal: { entries } })).toMatch(/book +step +cancelled .* the handler went on$/m);
+    expect(await printed({ journal: { entries } })).toMatch(
+      /book +step +cancelled .* the handler caught this error and went on$/m,
+    );
   });
 
   it('points out a signal that the handler has not waited for', async () => {
@@ -158,7 +160,7 @@ it("job show prints the command that signals the handler of a workflow's step", 
 
 it('the list of jobs names the wait of a suspended job', async () => {
   const job = suspended('WAIT_REASON_SIGNAL', entry('approve', { ...SIGNAL, ...WAITING }));
-  expect(await printed(job, 'jobs')).toContain('[awaits signal approve] handler order');
+  expect(await printed(job, 'jobs')).toContain('[waits for the signal approve] handler order');
 });
 
 describe('the output of a job with a journal', () => {
@@ -217,7 +219,7 @@ describe('a job that races and publishes', () => {
     expect(text).toMatch(/^waits for: +the signal stop or the call pack or a message with the topic add, in first$/m);
     expect(text).toMatch(/synod job signal j1\.stop .*\n +synod job send j1 add .*\n +see: synod job explain j-pack\n/);
     expect(text).toMatch(/pack +start +started /);
-    expect(await printed(job, 'job list')).toContain('[awaits select first]');
+    expect(await printed(job, 'job list')).toContain('[waits in the select first]');
   });
 
   it("job show names the winner, doesn't call its signal unused, and shows a start by its job's state", async () => {
@@ -229,7 +231,7 @@ describe('a job that races and publishes', () => {
     const text = await printed({ state: 'JOB_STATE_SUCCEEDED', finishedAtMs: NOON_MS, journal: { entries } });
     expect(text).toMatch(/pack +start +succeeded /);
     expect(text).toMatch(/first +select +succeeded .* the signal stop won$/m);
-    expect(text).toMatch(/stop +signal +kept .* it won first, and stays given$/m);
+    expect(text).toMatch(/stop +signal +succeeded .* it won first, and stays given$/m);
   });
 
   it('job show prints the published value with its time, unless the payload is secret', async () => {

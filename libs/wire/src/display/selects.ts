@@ -1,15 +1,14 @@
-import type { JournalEntry } from '../api/types.js';
-import { number } from '../text/format.js';
+import type { ShownEntry, ShownJob } from './shown-job.js';
 
 const MAX_NAMED = 5;
 
 /** Whether the entry is a `select`, or a `cancelCall`, which is a select of one call. */
-export function isSelect({ kind }: JournalEntry): boolean {
+export function isSelect({ kind }: ShownEntry): boolean {
   return kind === 'select' || kind === 'cancelCall';
 }
 
 /** Lists what can end a select, such as `the signal stop or the call pack`. */
-export function sourcesText(entry: JournalEntry): string {
+export function sourcesText(entry: ShownEntry): string {
   const { calls = [], topics = [], untilMs } = entry;
   const sources = [
     signalsText(entry),
@@ -21,19 +20,23 @@ export function sourcesText(entry: JournalEntry): string {
 }
 
 /** Names the signals that can end a select. Empty if there are none. */
-export function signalsText({ signals = [] }: JournalEntry): string {
+export function signalsText({ signals = [] }: ShownEntry): string {
   return named('the signal', 'one of the signals', signals);
 }
 
 /** Says what has ended a `select`. Undefined if nothing has. */
-export function winnerText({ kind, winner }: JournalEntry): string | undefined {
+export function winnerText({ kind, winner }: ShownEntry): string | undefined {
   if (kind !== 'select' || winner?.kind === undefined) return undefined;
-  if (winner.kind === 'timeout') return 'It timed out.';
-  return winner.kind === 'message' ? 'A message won.' : `The ${winner.kind} ${winner.name} won.`;
+  if (winner.kind === 'timeout') return 'it timed out';
+  return winner.kind === 'message' ? 'a message won' : `the ${winner.kind} ${winner.name} won`;
+}
+
+export function selectWonBy({ journal }: ShownJob, signal: string): ShownEntry | undefined {
+  return journal?.entries.find(({ winner }) => winner?.kind === 'signal' && winner.name === signal);
 }
 
 function named(one: string, several: string, names: readonly string[]): string {
   if (names.length === 0) return '';
-  const more = names.length > MAX_NAMED ? ` and ${number(names.length - MAX_NAMED)} more` : '';
+  const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
   return `${names.length === 1 ? one : several} ${names.slice(0, MAX_NAMED).join(', ')}${more}`;
 }
