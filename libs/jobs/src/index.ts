@@ -495,7 +495,8 @@ export { ChildrenEntry } from './model/storage/children-entry.js';
 export { isParent } from './model/records/jobs/is-parent.js';
 export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './model/records/workflows/workflow.js';
 export type { ArraySpec, ChildPlace, ChildrenRecord } from './model/records/workflows/workflow.js';
-export { asJson, isJson, itemsOf, membersOf, valueAt } from './model/records/workflows/result-values.js';
+export { asJson, isJson, membersOf, valueAt } from './model/records/workflows/result-values.js';
+export { readItems } from './features/workflows/read-items.js';
 export { pathText } from './model/records/workflows/conditions.js';
 export {
   earlierSteps,

@@ -44,7 +44,8 @@ export function partInputOf(child: TestJob): WirePartInput | null {
     maskedResults: [],
   };
   if (step !== undefined) return { ...input, step: step.name, results: resultsBefore(child) };
-  const task = { ...input, ...partInputOf(parent), index, size: parent.children?.length ?? 0 };
+  parent.sharedInput ??= partInputOf(parent);
+  const task = { ...input, ...parent.sharedInput, index, size: parent.children?.length ?? 0 };
   return item === undefined ? task : { ...task, item };
 }
 
@@ -99,9 +100,8 @@ export function readItems(step: TestJob, forEach: string): readonly (string | un
   const json = earlier === undefined ? parametersText(step) : asJson(resultText(earlier));
   const value = clusterRules.valueAt(json, path);
   if (value === undefined) return { state: 'failed', reason: `the result of ${source} has no ${path.join('.')}` };
-  const items = clusterRules.itemsOf(value);
-  if (items === undefined) return { state: 'failed', reason: `${forEach} is no list` };
-  if (path.length > 0) return items;
+  const items = clusterRules.readItems(forEach, value, clusterRules.MAX_FEATURE_LEVEL);
+  if ('state' in items || path.length > 0) return items;
   const withGaps = items.map((item, index) => (hasFailed(index) ? undefined : item));
   return withGaps.some((item) => item !== undefined) ? withGaps : [];
 }

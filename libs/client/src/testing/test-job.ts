@@ -1,4 +1,4 @@
-import type { WireAttemptInput, WireJobInput, WireJobSpec, WireRunInputs, WireStep } from '@synod/wire';
+import type { WireAttemptInput, WireJobInput, WireJobSpec, WirePartInput, WireRunInputs, WireStep } from '@synod/wire';
 import type { TestJournal } from './journals/test-journal.js';
 
 /** The default for a retry policy that doesn't set `maxAttempts`. */
@@ -41,6 +41,8 @@ export interface TestJob {
   failedJob?: TestJob;
   /** The steps or tasks of a workflow or an array that has started. */
   children?: readonly TestJob[];
+  /** What all tasks of a step receive from the earlier steps. It is built once, because it can be large. */
+  sharedInput?: WirePartInput | null;
 }
 
 export interface ChildPlace {

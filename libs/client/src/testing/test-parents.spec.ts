@@ -39,6 +39,17 @@ describe('a test client with workflows and arrays', () => {
     expect(await client.bulk.count()).toMatchObject({ total: 1 });
   });
 
+  it.each([
+    ['a list as Python prints it', "['a', 'b']", 'looks like a list but is not valid JSON'],
+    ['more items than a cluster allows', Array.from({ length: 10_001 }, () => 0), 'has 10001 items'],
+  ])('fails a forEach over %s', async (_, list, reason) => {
+    const client = newClient();
+    const flow = workflow().step('list', echo.job(list)).step('each', square.job(), { forEach: 'list' });
+    const { state, parts } = await client.wait((await client.submit(flow.job())).jobId);
+    expect(state).toBe('failed');
+    expect(parts?.failure).toContain(reason);
+  });
+
   it('after a failure, cancels or skips steps as a cluster does, and runs the onFailure job', async () => {
     const client = newClient();
     const flow = workflow({ onFailure: echo.job('alert', { queue: 'alerts' }) })

@@ -1,5 +1,5 @@
 import { indexesWithoutResult } from '../../model/records/workflows/allowed-failures.js';
-import { WHOLE_REQUESTS_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { WHOLE_REQUESTS_LEVEL } from '../../model/records/feature-levels.js';
 import type { Step } from '../../model/records/jobs/job.js';
 import { parameterAt, readParameter, readsParameter } from './read-parameter.js';
 import type { ParameterValue, RunInputs } from '../../model/records/workflows/parameter.js';
@@ -10,14 +10,12 @@ import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { problemOfAlteredResults } from './altered-results.js';
 import { evaluateCondition } from './evaluate-condition.js';
 import { sendsInputsAsBody } from './inline-readers.js';
-import { isMalformedList } from './malformed-lists.js';
 import { missingInputOf, missingInputText } from './mark-steps.js';
 import { parametersOfStep } from './nested-parameters.js';
 import { pathsReadBy } from './step-paths.js';
+import { readItems } from './read-items.js';
 import { readResult } from './read-result.js';
 import type { NotRun } from './read-result.js';
-import { MAX_ITEMS } from '../../model/records/workflows/workflow.js';
-import { excerpt, itemsOf, plainText } from '../../model/records/workflows/result-values.js';
 import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/values/kept-values.js';
 import { storedInputsOf, unsendableResultsOf } from '../../model/tables/jobs/stored-inputs.js';
 import { graphOf } from '../../model/records/workflows/step-graph.js';
@@ -153,17 +151,8 @@ function byItems(
   if (path === undefined) return { state: 'ready', items: listed };
   const value = readsParameter(parts.steps, path) ? readParameter(inputs, path) : readResult(parts, path, featureLevel);
   if (typeof value !== 'string') return value;
-  const text = plainText(value).trim();
-  if (featureLevel >= WORKFLOW_CORRECTIONS_LEVEL && isMalformedList(text)) {
-    return {
-      state: 'failed',
-      reason: `${forEach} looks like a list but is not valid JSON: ${excerpt(text)}; write complete JSON with double quotes and no trailing comma (json.dumps in Python), or one item on each line`,
-    };
-  }
-  const items = itemsOf(value);
-  if (items === undefined) return { state: 'failed', reason: `${forEach} is no list: ${excerpt(value)}` };
-  if (items.length <= MAX_ITEMS) return skippingFailedItems(parts, path, items);
-  return { state: 'failed', reason: `${forEach} has ${items.length} items; at most ${MAX_ITEMS} are allowed` };
+  const items = readItems(forEach, value, featureLevel);
+  return 'state' in items ? items : skippingFailedItems(parts, path, items);
 }
 
 /** A loop over the results of another step's items skips those that have none. If that leaves none, it has no items. */
