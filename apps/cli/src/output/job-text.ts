@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec, ProgressMark } from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { taskName } from '@synod/wire';
-import { isSuspension } from '@synod/wire/display';
+import { isSuspension, phaseText, stoppingPhaseOf } from '@synod/wire/display';
 import { shellWord } from '../text/shell-word.js';
 import { awaitedRunLines } from './awaited-run-text.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
@@ -44,10 +44,13 @@ function handlerText(handler: string, name: string | undefined): string {
 
 /**
  * Like {@link taskText}, but prefixes a workflow or array with how many of its child jobs succeeded or were skipped. If
- * none of its child jobs can start, the text also says why. A job that polls or is suspended is marked too.
+ * none of its child jobs can start, the text also says why. A job that is being stopped, polls or is suspended
+ * is marked too.
  */
 export function taskWithProgress(job: Job): string {
   const { jobId, spec, parts } = job;
+  const stopping = stoppingPhaseOf(job);
+  if (stopping !== undefined) return `[${phaseText(stopping)}] ${taskText(spec)}`;
   if (isPolling(job)) return `[polling] ${taskText(spec)}`;
   const suspension = suspensionTag(job);
   if (suspension !== undefined) return `[${suspension}] ${taskText(spec)}`;

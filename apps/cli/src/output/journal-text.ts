@@ -104,7 +104,7 @@ function outcomeText(job: Job, entry: Entry): string {
     // The error of a rejected signal only repeats who rejected it, and that of a start repeats its job's error.
     error !== undefined && signal === undefined && (kind !== 'start' || children.length === 0) && shortErrorText(error),
     entry.valueRef ? storedText(entry.valueRef) : shortened(value, MAX_VALUE_CHARACTERS),
-    consequenceText(entry),
+    consequenceText(job, entry),
   ];
   return texts.filter(Boolean).join('; ');
 }

@@ -64,7 +64,7 @@ export function EntryRow({ job, entry, span, scale }: Props) {
 
 function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
   const { kind = 'unknown', state, value, error, signal, prompt, untilMs, children, messages = [] } = entry;
-  const consequence = consequenceText(entry);
+  const consequence = consequenceText(job, entry);
   const isOpen = state === 'waiting' && job.finishedAtMs === undefined;
   return (
     <div class="journal-outcome">

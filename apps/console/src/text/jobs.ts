@@ -91,9 +91,9 @@ export function endOf({ state, exitCode, signal, errorType, message, finishedAtM
 export function outcomeOf({ state, cancelReason, attempts, parts }: Job): string {
   if (state === 'expired') return 'no worker started it in time';
   const last = attempts.at(-1);
-  // A cancelled job's last attempt succeeds if its handler cleans up, which is no reason for the cancellation.
-  const isCleanUp = state === 'cancelled' && last?.state === 'succeeded';
-  return cancelReason || parts?.failure || (last === undefined || isCleanUp ? '' : endOf(last));
+  // A cancelled job's last attempt may have cleaned up, or have ended in a wait. Neither is why the job was cancelled.
+  const isUnrelated = state === 'cancelled' && (last?.state === 'succeeded' || last?.state === 'snoozed');
+  return cancelReason || parts?.failure || (last === undefined || isUnrelated ? '' : endOf(last));
 }
 
 /** Counts what has failed with `allowFailure`, such as `2 allowed failures`. Undefined if nothing has. */

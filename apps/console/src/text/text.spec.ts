@@ -11,6 +11,12 @@ describe('texts of the console', () => {
     expect(outcomeOf(job as unknown as Job)).toBe('');
   });
 
+  it('the wait in which a job was cancelled is not given as the reason', () => {
+    const attempt = { state: 'snoozed', message: 'suspended for the select "race"', errorType: '', finishedAtMs: '5' };
+    const job = { state: 'cancelled', cancelReason: '', attempts: [attempt] };
+    expect(outcomeOf(job as unknown as Job)).toBe('');
+  });
+
   it.each([0, 1, 1_500, 90_000, 86_400_000])('a duration of %d ms reads back as it was written', (ms) => {
     expect(parseDuration(exactly(ms), 'Timeout')).toBe(ms);
   });

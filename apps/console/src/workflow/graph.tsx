@@ -1,4 +1,4 @@
-import { signalText } from '@synod/wire/display';
+import { phaseText, signalText } from '@synod/wire/display';
 import type { ComponentChildren as Children, RefObject } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { path } from '../api/paths.js';
@@ -7,7 +7,7 @@ import { Field } from '../components/fields.js';
 import { Icon } from '../components/icon.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
-import { abridged, counted, number, spaced } from '../text/format.js';
+import { abridged, counted, number } from '../text/format.js';
 import { awaitedDaysOf } from '../text/jobs.js';
 import { fitGraph, MAX_FITTED } from './graph-fit.js';
 import { StepDescriptions } from './step-descriptions.js';
@@ -170,9 +170,9 @@ function StepBox({ step, jobId, durationOf, open, nameLength, isCompact, style }
 
 /** A box has no room for the words "succeeded with failures". */
 function stateText(step: GraphStep): string {
-  if (step.markedSucceeded) return 'marked succeeded';
+  if (step.markedSucceeded) return phaseText('markedSucceeded');
   const state = shownStateOf(step) ?? '';
-  return state === 'succeededWithFailures' ? `${number(step.allowedFailures ?? 0)} failed` : spaced(state);
+  return state === 'succeededWithFailures' ? `${number(step.allowedFailures ?? 0)} failed` : phaseText(state);
 }
 
 function labelOf(step: GraphStep): string {

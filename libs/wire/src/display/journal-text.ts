@@ -25,8 +25,10 @@ export function awaitedMessageText({ topics = [] }: ShownEntry): string {
 }
 
 /** Says what follows from an entry's error. Undefined if the journal doesn't tell. */
-export function consequenceText({ kind, state, tries, caught, cancelled }: ShownEntry): string | undefined {
-  if (state === 'interrupted') return 'the next attempt runs this step again';
+export function consequenceText(job: ShownJob, entry: ShownEntry): string | undefined {
+  const { kind, state, tries, caught, cancelled } = entry;
+  const rerun = job.finishedAtMs === undefined ? 'the next attempt' : 'a retry of the job';
+  if (state === 'interrupted') return `${rerun} runs this step again`;
   // The error of a step without a retry policy is only stored as final once the handler has gone on.
   const isPlainStep = kind === 'step' && tries === undefined && !cancelled;
   return state === 'failed' && (caught || isPlainStep) ? 'the handler caught this error and went on' : undefined;

@@ -38,10 +38,16 @@ it('the note on a kept signal names the signal that the handler waits for instea
 
 it('a step that was cancelled or used its last try counts as caught only if the journal says so', () => {
   const failed = { kind: 'step', state: 'failed' } as const;
-  expect(consequenceText(entry({ ...failed, tries: 3 }))).toBeUndefined();
-  expect(consequenceText(entry({ ...failed, cancelled: true }))).toBeUndefined();
-  expect(consequenceText(entry({ ...failed, tries: 3, caught: true }))).toContain('went on');
-  expect(consequenceText(entry(failed))).toContain('went on');
+  expect(consequenceText({}, entry({ ...failed, tries: 3 }))).toBeUndefined();
+  expect(consequenceText({}, entry({ ...failed, cancelled: true }))).toBeUndefined();
+  expect(consequenceText({}, entry({ ...failed, tries: 3, caught: true }))).toContain('went on');
+  expect(consequenceText({}, entry(failed))).toContain('went on');
+});
+
+it('an interrupted step is said to run in the next attempt only while its job is unfinished', () => {
+  const interrupted = entry({ kind: 'step', state: 'interrupted' });
+  expect(consequenceText({}, interrupted)).toBe('the next attempt runs this step again');
+  expect(consequenceText(FINISHED, interrupted)).toBe('a retry of the job runs this step again');
 });
 
 it('called jobs that failed come first, and those that succeeded last', () => {

@@ -17,6 +17,14 @@ it('job cancel forces a cancellation only with --force', async () => {
   ]);
 });
 
+it('a list of jobs marks a job that cleans up', async () => {
+  const spec = { handler: { handler: 'trip' } };
+  const cleanUp = { state: 'CLEAN_UP_STATE_RUNNING' } as const;
+  cli.cluster.jobs.set('j1', { jobId: 'j1', spec, state: 'JOB_STATE_RUNNING', cancelRequested: true, cleanUp });
+  await expect(cli.run('jobs')).resolves.toBe(0);
+  expect(cli.io.stdout.text).toMatch(/^j1 +running .*\[cleaning up\] handler trip /m);
+});
+
 it('job cancel --force says when it has ended the waits for a finished job', async () => {
   await cli.run('submit', '--handler', 'trip');
   await cli.run('job', 'cancel', 'j1');
