@@ -13,7 +13,7 @@ const LONGEST = [
   'tools/simulator/src/scheduler/durable/durable-steps.full.spec.ts',
   'tools/simulator/src/scheduler/prefetch/prefetch.full.spec.ts',
   'tools/simulator/src/scheduler/turns/turns.full.spec.ts',
-  'tools/simulator/src/scheduler/workflows.full.spec.ts',
+  'tools/simulator/src/scheduler/workflows/workflows.full.spec.ts',
   'tools/simulator/src/scheduler/scheduler.full.spec.ts',
   'libs/conformance/src/external-node-stores.full.spec.ts',
   'tools/e2e/src/worker-conformance/python.spec.ts',

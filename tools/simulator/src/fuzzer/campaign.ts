@@ -1,4 +1,4 @@
-import { USED_DAYS_MUST_REACH, USED_DAYS_RARE_SITUATIONS } from '../used-days/rules.js';
+import { USED_DAYS_MUST_REACH, USED_DAYS_RARE_SITUATIONS } from '../checkers/used-days/rules.js';
 import { DeclaredFields } from './coverage/declared-fields.js';
 import { PREFETCH_SITUATIONS } from './coverage/prefetch-situations.js';
 import { RACE_SITUATIONS } from './coverage/race-situations.js';

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parentPort } from 'node:worker_threads';
-import { USED_DAYS_MUST_REACH } from '../used-days/rules.js';
+import { USED_DAYS_MUST_REACH } from '../checkers/used-days/rules.js';
 import { parseArguments, USAGE } from './arguments.js';
 import type { FuzzerArguments } from './arguments.js';
 import { Campaign } from './campaign.js';

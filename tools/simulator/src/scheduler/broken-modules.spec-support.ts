@@ -1,6 +1,6 @@
 import type { CommandEnvelope } from '@synod/jobs';
 import { Guard } from '@synod/worker-agent';
-import type { CoordinatorComponents } from './coordinator.js';
+import type { CoordinatorComponents } from './cluster/coordinator.js';
 import type { SchedulerModules } from './run.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { CommandEnvelope, ExecutionMode, JobEvent, JobSpec } from '@synod/jobs';
 import { SchedulerChecker } from './checker.js';
-import type { JobProcess } from './process-table.js';
+import type { JobProcess } from './workers/process-table.js';
 
 const SPEC: JobSpec = {
   task: { kind: 'exec', command: 'work', args: [], env: {}, cwd: '', stdin: '', user: '' },

@@ -16,12 +16,12 @@ import type {
 import { FINAL_JOB_STATES, isParent } from '@synod/jobs';
 import { Digest } from '../common/digest.js';
 import { Violation } from '../common/violation.js';
-import { ParameterChecker } from './parameter-checker.js';
-import type { JobProcess } from './process-table.js';
+import { ParameterChecker } from './parameters/parameter-checker.js';
+import type { JobProcess } from './workers/process-table.js';
 import { QueueChecker } from './queue-checker.js';
-import { ScheduleChecker } from './schedule-checker.js';
-import { SignalChecker } from './signal-checker.js';
-import { WorkflowChecker } from './workflow-checker.js';
+import { ScheduleChecker } from './schedules/schedule-checker.js';
+import { SignalChecker } from './signals/signal-checker.js';
+import { WorkflowChecker } from './workflows/workflow-checker.js';
 import type { Workload } from './workload.js';
 
 /** What the checker knows about a job from the log entries that it has seen so far. */

@@ -3,9 +3,9 @@ import type { ProcessMemory } from '@synod/coordinator';
 import type { JobsOptions, WorkerFeature } from '@synod/jobs';
 import { SeededRandom } from '@synod/testkit';
 import type { LinkFaults } from '@synod/testkit';
-import { SCHEDULER_FAULTS } from './kinds.js';
-import type { SchedulerFault } from './kinds.js';
-import type { StreamDelays } from './links.js';
+import { SCHEDULER_FAULTS } from './faults/kinds.js';
+import type { SchedulerFault } from './faults/kinds.js';
+import type { StreamDelays } from './cluster/links.js';
 
 export interface MachineClockPlan {
   readonly rate: number;

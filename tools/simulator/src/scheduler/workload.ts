@@ -2,11 +2,11 @@ import type { CoordinatorKernel } from '@synod/coordinator';
 import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
-import type { Caller, MethodCodec } from './calls.js';
+import type { Caller, MethodCodec } from './cluster/calls.js';
 import type { HandlerMachineModules } from './durable/handler-machine.js';
-import type { METHODS } from './methods.js';
-import type { SimulatedProcess } from './process.js';
-import type { JobProcess } from './process-table.js';
+import type { METHODS } from './cluster/methods.js';
+import type { SimulatedProcess } from './cluster/process.js';
+import type { JobProcess } from './workers/process-table.js';
 
 /** Clients and checks that a world runs in place of the usual clients. Each run needs its own instance. */
 export interface Workload {

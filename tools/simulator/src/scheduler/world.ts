@@ -1,6 +1,6 @@
 import { PERFECT_LINK } from '@synod/testkit';
 import type { RunReport, World } from '../common/world.js';
-import { FAULT_DESCRIPTIONS, MUST_REACH, NOISE_KINDS, SCHEDULER_FAULTS } from './kinds.js';
+import { FAULT_DESCRIPTIONS, MUST_REACH, NOISE_KINDS, SCHEDULER_FAULTS } from './faults/kinds.js';
 import { planScheduler, SCHEDULER_WORLD } from './plan.js';
 import type { SchedulerPlan } from './plan.js';
 import { SchedulerRun } from './run.js';

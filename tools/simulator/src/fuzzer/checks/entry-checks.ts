@@ -2,18 +2,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@synod/base';
 import type { AppliedEntry, CheckedJobsStateMachine, JobId, JobRecord, JobsOptions, JobsView } from '@synod/jobs';
 import { jobsInState, KEYS } from '../world.js';
-import { checkBoundedWork } from './bounded-work.js';
-import { checkCleanUp } from './clean-ups.js';
-import { checkFinishedSteps } from './finished-steps.js';
-import { checkIsolation } from './isolation.js';
-import type { JobChange, LogEntry } from './job-changes.js';
-import { checkBackfills, checkMissedRuns } from './lost-runs.js';
-import { checkMergedHandlers } from './merged-handlers.js';
-import { checkMessages } from './messages.js';
-import { checkNewestWins } from './newest-wins.js';
-import { checkRaces } from './races.js';
+import { checkBoundedWork } from '../../checkers/jobs/bounded-work.js';
+import { checkCleanUp } from '../../checkers/handlers/clean-ups.js';
+import { checkFinishedSteps } from '../../checkers/handlers/finished-steps.js';
+import { checkIsolation } from '../../checkers/placement/isolation.js';
+import type { JobChange, LogEntry } from '../../checkers/handlers/job-changes.js';
+import { checkBackfills, checkMissedRuns } from '../../checkers/schedules/lost-runs.js';
+import { checkMergedHandlers } from '../../checkers/keys/merged-handlers.js';
+import { checkMessages } from '../../checkers/handlers/messages.js';
+import { checkNewestWins } from '../../checkers/keys/newest-wins.js';
+import { checkRaces } from '../../checkers/handlers/races.js';
 import { checkSortedJobs } from './sorted-jobs.js';
-import { checkSuccessors } from './successors.js';
+import { checkSuccessors } from '../../checkers/handlers/successors.js';
 
 /** An entry that both replicas have just applied. */
 export interface CheckedEntry extends LogEntry {

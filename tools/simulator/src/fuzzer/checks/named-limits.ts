@@ -1,6 +1,6 @@
 import type { CommandEnd, JobId, JobRecord } from '@synod/jobs';
-import { LimitChecker } from '../../named-limits/limit-checker.js';
-import type { LogEntry } from './job-changes.js';
+import { LimitChecker } from '../../checkers/limits/limit-checker.js';
+import type { LogEntry } from '../../checkers/handlers/job-changes.js';
 
 /** Shows the checker of named limits one command at a time, so that it knows which limits each assignment has met. */
 export class NamedLimitsModel {

@@ -18,14 +18,14 @@ import type {
   Omission,
   WriteTry,
 } from '@synod/jobs';
-import { UsedDaysChecker } from '../../used-days/used-days-checker.js';
-import { ApprovalsModel } from '../checks/approvals.js';
+import { UsedDaysChecker } from '../../checkers/used-days/used-days-checker.js';
+import { ApprovalsModel } from '../../checkers/workflows/approvals.js';
 import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
-import { IdempotencyKeysModel } from '../checks/idempotency-keys.js';
-import { handlerJobChanges } from '../checks/job-changes.js';
+import { IdempotencyKeysModel } from '../../checkers/keys/idempotency-keys.js';
+import { handlerJobChanges } from '../../checkers/handlers/job-changes.js';
 import { NamedLimitsModel } from '../checks/named-limits.js';
-import { ReservedKeysModel } from '../checks/reserved-keys.js';
-import { WritesModel } from '../checks/writes.js';
+import { ReservedKeysModel } from '../../checkers/keys/reserved-keys.js';
+import { WritesModel } from '../../checkers/keys/writes.js';
 import { prefetchSituationsOf } from '../coverage/prefetch-situations.js';
 import { raceSituationsOf } from '../coverage/race-situations.js';
 import { loadRelease } from '../release.js';

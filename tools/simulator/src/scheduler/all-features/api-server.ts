@@ -19,10 +19,10 @@ import type {
 } from '@synod/coordinator';
 import { CallContext, knownFieldsMetadata, rpcError } from '@synod/rpc';
 import type { UnaryHandler } from '@synod/rpc';
-import { statusOf, unary } from '../answers.js';
-import type { SimulatedProcess } from '../process.js';
-import { unreachable } from '../streams.js';
-import type { CallEnd } from '../streams.js';
+import { statusOf, unary } from '../cluster/answers.js';
+import type { SimulatedProcess } from '../cluster/process.js';
+import { unreachable } from '../cluster/streams.js';
+import type { CallEnd } from '../cluster/streams.js';
 import { codecOf, WEBHOOK_CODEC } from './api.js';
 import type { CallHead, Method, WebhookPost } from './api.js';
 

@@ -1,5 +1,5 @@
 import { services } from '@synod/wire';
-import type { MethodCodec } from '../calls.js';
+import type { MethodCodec } from '../cluster/calls.js';
 
 // The API of a coordinator with all features, as both of its ends in the simulation see it.
 

@@ -1,9 +1,9 @@
 import { jobSpecToWire } from '@synod/contracts';
 import type { WireJobSpecInput, WireStepInput } from '@synod/wire';
-import { commandLine } from '../process-table.js';
+import { commandLine } from '../workers/process-table.js';
 import { pollingCommand } from '../pipelines/pipelines.js';
-import { throttledRequest } from '../requests.js';
-import { PLAIN, randomArray, randomWorkflow } from '../workflow-shapes.js';
+import { throttledRequest } from '../workers/requests.js';
+import { PLAIN, randomArray, randomWorkflow } from '../workflows/workflow-shapes.js';
 import { QUEUES } from './scene.js';
 import type { Scene } from './scene.js';
 

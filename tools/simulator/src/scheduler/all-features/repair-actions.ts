@@ -1,5 +1,5 @@
 import type { WireScheduleSpecInput } from '@synod/wire';
-import type { Run } from '../../used-days/run.js';
+import type { Run } from '../../checkers/used-days/run.js';
 import { CHAIN, chainInput, chainSchedules } from '../pipelines/pipelines.js';
 import type { Action, Scene } from './scene.js';
 

@@ -1,8 +1,8 @@
 import type { Handler } from '@synod/client';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
-import { MachineClock, SimulatedProcess } from '../process.js';
-import type { Streams } from '../streams.js';
+import { MachineClock, SimulatedProcess } from '../cluster/process.js';
+import type { Streams } from '../cluster/streams.js';
 import { HandlerProcess } from './handler-process.js';
 import { featuresOf } from './handler-workers.js';
 import type { Program } from './program.js';

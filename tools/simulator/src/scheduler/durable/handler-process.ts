@@ -19,9 +19,9 @@ import type {
   WireStoppedHandler,
   WireWelcome,
 } from '@synod/wire';
-import { ClientCall } from '../calls.js';
-import type { Caller } from '../calls.js';
-import { METHODS } from '../methods.js';
+import { ClientCall } from '../cluster/calls.js';
+import type { Caller } from '../cluster/calls.js';
+import { METHODS } from '../cluster/methods.js';
 import { featuresOf } from './handler-workers.js';
 
 export interface HandlerProcessOptions {

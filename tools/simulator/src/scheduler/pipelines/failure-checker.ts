@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { fencingTokenToString } from '@synod/contracts';
 import type { JobEvent } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
-import type { JobProcess } from '../process-table.js';
+import type { JobProcess } from '../workers/process-table.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 import type { ChildJob, PipelineRun, PipelineRuns } from './pipeline-runs.js';
 

@@ -1,4 +1,4 @@
-import { USED_DAYS_MUST_REACH } from '../../used-days/rules.js';
+import { USED_DAYS_MUST_REACH } from '../../checkers/used-days/rules.js';
 
 /** The situations without which the checks of the pipelines would prove little. */
 export const PIPELINES_MUST_REACH: Readonly<Record<string, string>> = {

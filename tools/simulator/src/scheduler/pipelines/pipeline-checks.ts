@@ -1,13 +1,13 @@
 import { assert } from '@synod/base';
 import type { JobEvent } from '@synod/jobs';
-import { UsedDaysChecker } from '../../used-days/used-days-checker.js';
-import type { JobProcess } from '../process-table.js';
-import { TurnChecker } from '../turns/turn-checker.js';
+import { UsedDaysChecker } from '../../checkers/used-days/used-days-checker.js';
+import type { JobProcess } from '../workers/process-table.js';
+import { TurnChecker } from '../../checkers/schedules/turns.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 import { FailureChecker } from './failure-checker.js';
 import { PipelineRuns } from './pipeline-runs.js';
 import type { Policies } from './pipelines.js';
-import { PollChecker } from './poll-checker.js';
+import { PollChecker } from '../../checkers/jobs/polls.js';
 import { RunWaitChecker } from './run-wait-checker.js';
 
 /** Checks waits for runs, outdated runs, turns, polls and allowed failures against models that it builds from the log. */

@@ -3,7 +3,7 @@ import { overlapPolicies } from '@synod/contracts';
 import type { OverlapPolicy } from '@synod/jobs';
 import { SeededRandom } from '@synod/testkit';
 import type { WireJobSpecInput, WireScheduleSpecInput, WireStepInput } from '@synod/wire';
-import { varyingCommandLine } from '../process-table.js';
+import { varyingCommandLine } from '../workers/process-table.js';
 
 export const PIPELINE_QUEUE = 'pipelines';
 /** Each of these runs once a day, and comes after the schedules that it waits for. */

@@ -1,7 +1,7 @@
 import type { JobEvent, JobState } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
-import { Overdue } from '../overdue.js';
-import type { TurnChecker } from '../turns/turn-checker.js';
+import { Overdue } from '../../checkers/overdue.js';
+import type { TurnChecker } from '../../checkers/schedules/turns.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 import type { ChildJob, PipelineRun, PipelineRuns } from './pipeline-runs.js';
 

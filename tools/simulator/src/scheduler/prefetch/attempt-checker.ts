@@ -1,7 +1,7 @@
 import { assignmentsOf, supportsFeature } from '@synod/jobs';
 import type { JobEvent, JobsView } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
-import type { JobProcess } from '../process-table.js';
+import type { JobProcess } from '../workers/process-table.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 
 const MAX_PREFETCHED_PER_SLOT = 4;

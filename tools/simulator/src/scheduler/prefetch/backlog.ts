@@ -1,7 +1,7 @@
 // The jobs that the users of the world `prefetch` submit.
 import type { SeededRandom } from '@synod/testkit';
 import type { WireJobSpecInput } from '@synod/wire';
-import { commandLine } from '../process-table.js';
+import { commandLine } from '../workers/process-table.js';
 
 export const QUEUE = 'short';
 /** Nobody pauses or limits this queue. */

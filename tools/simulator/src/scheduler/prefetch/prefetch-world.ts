@@ -1,6 +1,6 @@
 import { SeededRandom } from '@synod/testkit';
 import type { Injection, World } from '../../common/world.js';
-import type { SchedulerFault } from '../kinds.js';
+import type { SchedulerFault } from '../faults/kinds.js';
 import type { SchedulerPlan, WorkerPlan } from '../plan.js';
 import { SchedulerRun } from '../run.js';
 import type { CountEvent, Workload } from '../workload.js';
@@ -9,7 +9,7 @@ import { AnswerChecker } from './answer-checker.js';
 import { AttemptChecker } from './attempt-checker.js';
 import { PrefetchUsers } from './prefetch-users.js';
 import { StartChecker } from './start-checker.js';
-import { StepChecker } from './step-checker.js';
+import { StepChecker } from '../../checkers/placement/prefetched-steps.js';
 
 const NAME = 'prefetch';
 const SALT = 0x4eca11;

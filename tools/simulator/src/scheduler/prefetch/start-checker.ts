@@ -1,6 +1,6 @@
 import { fencingTokenToString } from '@synod/contracts';
 import { Violation } from '../../common/violation.js';
-import type { JobProcess } from '../process-table.js';
+import type { JobProcess } from '../workers/process-table.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 import { lessUrgentThan, recallableBefore } from './recallable.js';
 import type { Recallable } from './recallable.js';

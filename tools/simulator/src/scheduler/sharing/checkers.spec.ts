@@ -1,13 +1,13 @@
 import type { JobSpec } from '@synod/jobs';
-import { RETRY_AFTER_MS, throttledRequest } from '../requests.js';
+import { RETRY_AFTER_MS, throttledRequest } from '../workers/requests.js';
 import type { LearnedEntry, Workload } from '../workload.js';
-import { CapChecker } from './cap-checker.js';
-import { command } from './command.js';
+import { CapChecker } from '../../checkers/limits/caps.js';
+import { command } from '../clients/command.js';
 import { KeyRateChecker } from './key-rate-checker.js';
 import { BACKLOG_KEY, NewcomerChecker } from './newcomer-checker.js';
 import { SnoozeChecker } from './snooze-checker.js';
 import { StarvationChecker } from './starvation-checker.js';
-import { UniqueChecker } from './unique-checker.js';
+import { UniqueChecker } from '../../checkers/keys/unique-jobs.js';
 import { WeightChecker } from './weight-checker.js';
 
 const ignore = (): void => undefined;

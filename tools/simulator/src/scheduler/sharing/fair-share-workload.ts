@@ -1,7 +1,7 @@
 import type { JobSpec } from '@synod/jobs';
 import type { SchedulerPlan } from '../plan.js';
 import type { CountEvent, LearnedEntry, Workload, WorkloadClients } from '../workload.js';
-import { command } from './command.js';
+import { command } from '../clients/command.js';
 import { BACKLOG_KEY, NewcomerChecker } from './newcomer-checker.js';
 import { WeightChecker, WEIGHTS } from './weight-checker.js';
 

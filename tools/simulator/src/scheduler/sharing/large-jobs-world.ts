@@ -1,10 +1,10 @@
 import type { World } from '../../common/world.js';
 import type { SchedulerPlan } from '../plan.js';
 import { SchedulerRun } from '../run.js';
-import { OFFERED } from '../workflow-shapes.js';
+import { OFFERED } from '../workflows/workflow-shapes.js';
 import type { CountEvent, Workload, WorkloadClients } from '../workload.js';
 import { schedulerWorld } from '../world.js';
-import { command } from './command.js';
+import { command } from '../clients/command.js';
 import { StarvationChecker } from './starvation-checker.js';
 
 const NAME = 'large-jobs';

@@ -1,7 +1,7 @@
 import type { RunReport, World } from '../../common/world.js';
 import type { SchedulerPlan } from '../plan.js';
 import { fairShareWorld } from './fair-share-world.js';
-import { keyLimitsWorld } from './key-limits-world.js';
+import { keyLimitsWorld } from '../limits/key-limits-world.js';
 import { largeJobsWorld } from './large-jobs-world.js';
 
 /** Simulates a seed, and expects that it breaks no invariant and reaches everything that its world must reach. */

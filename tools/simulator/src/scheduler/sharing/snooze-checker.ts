@@ -1,5 +1,5 @@
 import { expectThat } from '../../common/violation.js';
-import { RETRY_AFTER_MS } from '../requests.js';
+import { RETRY_AFTER_MS } from '../workers/requests.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 
 /** Checks the jobs of `throttledRequest`. They have one try, and their attempts only snooze, succeed or get lost. */

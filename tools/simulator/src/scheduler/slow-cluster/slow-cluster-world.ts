@@ -4,7 +4,7 @@ import { expectThat } from '../../common/violation.js';
 import type { World } from '../../common/world.js';
 import type { SchedulerPlan } from '../plan.js';
 import { SchedulerRun } from '../run.js';
-import { command } from '../sharing/command.js';
+import { command } from '../clients/command.js';
 import type { CountEvent, Workload } from '../workload.js';
 import { schedulerWorld } from '../world.js';
 import { SLOWNESS } from './slowness.js';

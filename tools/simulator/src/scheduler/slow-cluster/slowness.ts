@@ -1,5 +1,5 @@
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
-import type { SimulatedCoordinator } from '../coordinator.js';
+import type { SimulatedCoordinator } from '../cluster/coordinator.js';
 
 /** The faults that make every coordinator slow, with their descriptions. */
 export const SLOWNESS = {

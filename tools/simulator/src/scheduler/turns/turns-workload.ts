@@ -4,9 +4,9 @@ import type { OverlapPolicy } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireJobSpecInput } from '@synod/wire';
 import { ApiClient } from '../all-features/api-client.js';
-import { commandLine } from '../process-table.js';
+import { commandLine } from '../workers/process-table.js';
 import type { CountEvent, Workload, WorkloadClients } from '../workload.js';
-import { TurnChecker } from './turn-checker.js';
+import { TurnChecker } from '../../checkers/schedules/turns.js';
 
 /** There is one schedule for each policy, with the policy's name as its id. */
 export const POLICIES: readonly OverlapPolicy[] = [

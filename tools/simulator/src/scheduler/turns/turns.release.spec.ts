@@ -1,6 +1,6 @@
 import type { Command } from '@synod/jobs';
 import { altered } from '../broken-modules.spec-support.js';
-import { TURN_RULES } from './turn-checker.js';
+import { TURN_RULES } from '../../checkers/schedules/turns.js';
 import { turnsWorld } from './turns-world.js';
 
 it.each<[string, string, (command: Command) => Command]>([

@@ -5,8 +5,8 @@ import type { SeededRandom } from '@synod/testkit';
 import { services } from '@synod/wire';
 import { codecOf, encodeHead, METHOD_NAMES } from '../all-features/api.js';
 import type { CallHead, Method } from '../all-features/api.js';
-import { ClientCall, unaryCall } from '../calls.js';
-import { unreachable } from '../streams.js';
+import { ClientCall, unaryCall } from '../cluster/calls.js';
+import { unreachable } from '../cluster/streams.js';
 import type { WorkloadClients } from '../workload.js';
 import type { Call, WriteChecker } from './write-checker.js';
 
