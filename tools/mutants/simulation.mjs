@@ -22,7 +22,8 @@ export async function bundleSimulation(world, files, folder) {
   const outfile = join(folder, `${world}.cjs`);
   const loaded = new Set();
   await build({
-    entryPoints: [join(ROOT, `tools/mutants/drivers/${world}.mjs`)],
+    entryPoints: [join(ROOT, `tools/mutants/drivers/${driverOf(world)}.mjs`)],
+    define: { 'process.env.WORLD': JSON.stringify(world) },
     outfile,
     absWorkingDir: ROOT,
     bundle: true,
@@ -36,6 +37,11 @@ export async function bundleSimulation(world, files, folder) {
   const missing = Object.keys(files).filter((path) => !loaded.has(path));
   if (missing.length > 0) throw new Error(`the simulator's world ${world} does not contain ${missing.join(', ')}`);
   return outfile;
+}
+
+function driverOf(world) {
+  if (world === 'consensus') return world;
+  return world.endsWith('fuzzer') ? 'fuzzer' : 'scheduler';
 }
 
 /**

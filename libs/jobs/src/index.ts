@@ -329,7 +329,7 @@ export { isStoredPack, jsonOfStoredPack } from './model/storage/stored-pack.js';
 export { StateCheck } from './checkpoints/state-check.js';
 export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine/state-machine.js';
 export { BUDGET_SHARES } from './model/entry-budget.js';
-export type { CheckedJobsStateMachine, CommandEnd, JobsRestore } from './state-machine/state-machine.js';
+export type { CheckedJobsStateMachine, JobsRestore, MeasuredEntry } from './state-machine/state-machine.js';
 export { PLACEMENT_POLICIES, placementOf } from './model/records/workers/placement.js';
 export type {
   Placement,

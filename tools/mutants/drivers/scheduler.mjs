@@ -1,6 +1,6 @@
-// The entry point for testing a mutant (a deliberately injected bug) in the simulation of coordinators and workers.
-// That simulation checks what users can observe: job runs, responses and leases.
-import { schedulerWorld } from '../../simulator/src/scheduler/world.ts';
+// The entry point with which mutation testing simulates one of the scheduler's worlds. It is bundled with one deliberate
+// bug inserted, and with the world's name in place of `process.env.WORLD`.
+import { worldOf } from '../../simulator/src/worlds.ts';
 import { runSeeds } from './run-seeds.mjs';
 
-void runSeeds(schedulerWorld());
+void runSeeds(worldOf(process.env.WORLD));

@@ -17,4 +17,3 @@ export function simulate(seed: number, modules: RunModules = {}, overrides: Plan
   const world = consensusWorld(modules);
   return world.simulate(overridePlan(world, seed, overrides));
 }
-export { workflowsWorld } from './scheduler/workflows/workflows-world.js';

@@ -297,7 +297,11 @@ class StateMachine implements CheckedJobsStateMachine {
     return { commandIndex: this.commandIndex, subject: typeof subject === 'object' ? `job ${subject.jobId}` : subject };
   }
 
-  apply(slot: number, commands: readonly CommandEnvelope[], commandEnds?: CommandEnd[]): AppliedEntry {
+  apply(slot: number, commands: readonly CommandEnvelope[]): AppliedEntry {
+    return this.applyCommands(slot, commands);
+  }
+
+  private applyCommands(slot: number, commands: readonly CommandEnvelope[], commandEnds?: CommandEnd[]): AppliedEntry {
     const { state } = this;
     assert(slot === state.appliedSlot + 1, 'I5 slots are applied once, in order', () => `${slot}`);
     // Check all commands before applying any: a replica that can't apply an entry must stop with its state unchanged.
@@ -344,7 +348,7 @@ class StateMachine implements CheckedJobsStateMachine {
     const commandEnds: CommandEnd[] = [];
     const applied = this.state.jobs.store.meter.observe(
       ({ jobId }) => jobIds.add(jobId),
-      () => this.apply(slot, commands, commandEnds),
+      () => this.applyCommands(slot, commands, commandEnds),
     );
     return { applied, jobIds, commandEnds };
   }

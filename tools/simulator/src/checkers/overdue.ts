@@ -1,4 +1,4 @@
-import { Violation } from '../common/violation.js';
+import { expectThat } from '../common/violation.js';
 
 // A change of leader can make the log's time jump, or leave it standing while entries follow. So both must have passed.
 const GRACE_MS = 2_000;
@@ -16,9 +16,8 @@ export class Overdue {
     this.due = new Map();
     for (const name of names) {
       const { sinceMs, entries } = earlier.get(name) ?? { sinceMs: timeMs, entries: 0 };
-      if (timeMs - sinceMs > GRACE_MS && entries > GRACE_ENTRIES) {
-        throw new Violation(this.invariant, `${name}, for ${timeMs - sinceMs} ms and ${entries} entries`);
-      }
+      const isInTime = timeMs - sinceMs <= GRACE_MS || entries <= GRACE_ENTRIES;
+      expectThat(isInTime, this.invariant, () => `${name}, for ${timeMs - sinceMs} ms and ${entries} entries`);
       this.due.set(name, { sinceMs, entries: entries + 1 });
     }
   }

@@ -18,3 +18,6 @@ export class Counts {
     return Object.fromEntries([...this.counts].sort(([left], [right]) => (left < right ? -1 : 1)));
   }
 }
+
+/** Adds to one of the counters in a run's report. */
+export type CountEvent = (name: string, count?: number) => void;

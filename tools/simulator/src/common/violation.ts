@@ -11,6 +11,7 @@ export class Violation extends Error {
   }
 }
 
-export function expectThat(condition: boolean, invariant: string, detail: string): asserts condition {
-  if (!condition) throw new Violation(invariant, detail);
+/** Throws a `Violation` unless the condition holds. Pass a function for a detail that is costly to build. */
+export function expectThat(condition: boolean, invariant: string, detail: string | (() => string)): asserts condition {
+  if (!condition) throw new Violation(invariant, typeof detail === 'string' ? detail : detail());
 }

@@ -1,5 +1,5 @@
 import { createJobsStateMachine, MIN_SERVING_LEVEL } from '@synod/jobs';
-import type { JobsStateMachine } from '@synod/jobs';
+import type { CheckedJobsStateMachine, JobsStateMachine } from '@synod/jobs';
 import { LAST_RELEASE } from '@synod/testkit';
 import { runRandomLog } from './random-log.js';
 import { loadRelease, MissingCommit } from './release.js';
@@ -39,8 +39,8 @@ const SCRIPT: Script = {
 };
 
 /** A change to this prototype reaches the current state machine and its twin, so only the release can disagree. */
-const current = Object.getPrototypeOf(createJobsStateMachine()) as JobsStateMachine;
-const original = Object.create(null, Object.getOwnPropertyDescriptors(current)) as JobsStateMachine;
+const current = Object.getPrototypeOf(createJobsStateMachine()) as CheckedJobsStateMachine;
+const original = Object.create(null, Object.getOwnPropertyDescriptors(current)) as CheckedJobsStateMachine;
 
 (hasRelease() ? describe : describe.skip)('a comparison with the last release', () => {
   afterEach(() => jest.restoreAllMocks());
@@ -56,9 +56,9 @@ const original = Object.create(null, Object.getOwnPropertyDescriptors(current)) 
   });
 
   it('reports a missing event as a fault that can be shrunk and replayed', async () => {
-    jest.spyOn(current, 'apply').mockImplementation(function (this: JobsStateMachine, ...entry) {
-      const applied = original.apply.apply(this, entry);
-      return { ...applied, events: applied.events.filter((event) => !('jobId' in event)) };
+    jest.spyOn(current, 'measureWork').mockImplementation(function (this: JobsStateMachine, ...entry) {
+      const { applied, ...work } = original.measureWork.apply(this, entry);
+      return { ...work, applied: { ...applied, events: applied.events.filter((event) => !('jobId' in event)) } };
     });
     const fault = { kind: 'an entry has the same result as in the release', detail: '' };
     const { script } = await shrink({ script: SCRIPT, fault }, runAndCheckLastStep);

@@ -2,7 +2,6 @@ import { TypedError } from '@synod/base';
 import { JobsError } from '@synod/jobs';
 import { ACTION_TYPES } from './actions/index.js';
 import { drain } from './checks/drain.js';
-import { checkEntry } from './checks/entry-checks.js';
 import { Cluster } from './cluster/cluster.js';
 import { faultOf } from './fault.js';
 import type { Fault } from './fault.js';
@@ -20,12 +19,12 @@ export async function runScript({ releaseCommit, options, steps }: Script): Prom
   }
 }
 
-/** Like `runScript`, but several times faster: it checks only the entries of the last step, and doesn't drain. */
+/** Like `runScript`, but several times faster: it checks the replicas only in the last step, and doesn't drain. */
 export async function runAndCheckLastStep({ releaseCommit, options, steps }: Script): Promise<Fault | undefined> {
   const cluster = new Cluster(options, { releaseCommit });
   try {
     for (const step of steps) {
-      cluster.check = step === steps.at(-1) ? checkEntry : undefined;
+      cluster.checksReplicas = step === steps.at(-1);
       await runStep(cluster, step);
     }
     return undefined;

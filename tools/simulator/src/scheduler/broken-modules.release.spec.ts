@@ -1,3 +1,4 @@
+import { TURN_RULES } from '../checkers/schedules/turns.js';
 import { BROKEN_MODULES } from './broken-modules.spec-support.js';
 import { schedulerWorld } from './world.js';
 
@@ -7,11 +8,15 @@ describe('a broken component is found', () => {
     ['a leader that acknowledges heartbeats without a quorum (P8)', 5, 'P8 no lease is extended by a deposed leader'],
     ['a leader that counts workers as lost after half the time', 26, 'oneLiveHolder: no two live holders'],
     ['reports that count whatever their token', 27, 'a report with an old token is refused'],
-    ['a state machine that forgets idempotency keys', 1, 'one submission for one key'],
+    [
+      'a state machine that forgets idempotency keys',
+      1,
+      "a user's idempotency key gives its first answer for its whole lifetime",
+    ],
     ['reads that ask no quorum (P7)', 1, 'no client is answered by anything but success or try again'],
     ['atMostOnce that is run again', 1, 'atMostOnce never starts twice'],
     ['a leader that passes over a nominal time', 1, 'no nominal time is lost'],
-    ['firings that overlap', 1, 'of a schedule without overlap one job is active'],
+    ['firings that overlap', 1, TURN_RULES.overlap],
     ['a replica that passes over a cancellation', 1, 'I11 equal applied slot, equal state hash'],
   ];
 

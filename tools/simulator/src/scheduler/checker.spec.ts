@@ -1,3 +1,4 @@
+import { createJobsStateMachine } from '@synod/jobs';
 import type { CommandEnvelope, ExecutionMode, JobEvent, JobSpec } from '@synod/jobs';
 import { SchedulerChecker } from './checker.js';
 import type { JobProcess } from './workers/process-table.js';
@@ -27,7 +28,6 @@ class Bench {
     capacity: () => this.capacity,
     isFrozen: () => false,
     event: (name) => void this.events.push(name),
-    learned: () => undefined,
   });
   private slot = 0;
   private pid = 0;
@@ -46,7 +46,10 @@ class Bench {
     const origin = { nodeId: 'c1', incarnation: 1, sequence: this.slot, acknowledgedBelow: 1 };
     const envelope = { groupId: 0, version: 1, stampMs: 0, principal: '', traceContext: '', origin };
     const applied = { slot: this.slot, timeMs: 0, replies: reply === undefined ? [] : [reply], events, retired: [] };
-    this.checker.applied(node, 1, applied as never, body === undefined ? [] : [{ ...envelope, body }], hash);
+    const envelopes = body === undefined ? [] : [{ ...envelope, body }];
+    const commandEnds = envelopes.map(() => ({ timeMs: 0, eventCount: events.length }));
+    const replica = { nodeId: node, incarnation: 1, view: createJobsStateMachine(), stateHash: hash };
+    this.checker.applied(replica, envelopes, { applied: applied as never, jobIds: new Set(), commandEnds });
   }
 
   start(token: number, workerId: string): JobProcess {
@@ -143,13 +146,5 @@ describe('the checker of the scheduler', () => {
     checker.heard('w1', 1_500, ballot(2));
     checker.heard('w1', 900, ballot(1));
     expect(() => checker.heard('w1', 1_500, ballot(1))).toThrow('P8');
-  });
-
-  it('one key gives one answer', () => {
-    const { checker, events } = new Bench();
-    checker.submitted('k', ['a', 'b'], false);
-    checker.submitted('k', ['a', 'b'], true);
-    expect(events).toEqual(['duplicateSubmissionReplayed']);
-    expect(() => checker.submitted('k', ['a', 'c'], true)).toThrow('one submission for one key');
   });
 });

@@ -244,3 +244,14 @@ function meanDurationMs(kind: SchedulerFault): number {
       return 1_200;
   }
 }
+
+/**
+ * Cuts a plan down to three coordinators whose clocks are close, and to `workers` workers. The log's time stands still
+ * under a leader whose clock is behind, and little then reaches its delay, its rate or its next time.
+ */
+export function smallCluster(plan: SchedulerPlan, workers: number): SchedulerPlan {
+  const coordinators = plan.coordinators
+    .slice(0, 3)
+    .map(({ rate, wallOffsetMs }) => ({ rate, wallOffsetMs: Math.floor(wallOffsetMs / 10) }));
+  return { ...plan, coordinators, workers: plan.workers.slice(0, workers) };
+}

@@ -7,7 +7,7 @@ import { services } from '@synod/wire';
 import { Guard } from '@synod/worker-agent';
 import type { GuardModules } from '@synod/worker-agent';
 import { Counts } from '../common/counts.js';
-import { Violation } from '../common/violation.js';
+import { expectThat, Violation } from '../common/violation.js';
 import type { Failure, RunReport } from '../common/world.js';
 import { SchedulerChecker } from './checker.js';
 import { SchedulerClients } from './clients/clients.js';
@@ -23,7 +23,7 @@ import { watchRealWork } from './cluster/real-work-watch.js';
 import { Streams } from './cluster/streams.js';
 import { Watchers } from './clients/watchers.js';
 import { WorkerMachine } from './workers/worker-machine.js';
-import type { CountEvent, Workload } from './workload.js';
+import type { CreateWorkload, Workload } from './workload.js';
 
 /** Hooks with which tests insert broken components, to check that the simulator detects them. */
 export interface SchedulerModules {
@@ -95,22 +95,23 @@ export class SchedulerRun {
   constructor(
     readonly plan: SchedulerPlan,
     private readonly modules: SchedulerModules,
-    createWorkload?: (event: CountEvent) => Workload,
+    createWorkload?: CreateWorkload,
   ) {
     this.random = new SeededRandom(plan.seed).fork();
     const { time, random } = this;
     const event = (name: string, count?: number): void => this.events.add(name, count);
-    this.workload = createWorkload?.(event);
     this.checker = new SchedulerChecker({
-      workload: this.workload,
+      stateLimits: plan.stateLimits,
       hasAllFeatures: plan.hasAllFeatures,
       nowMs: () => time.nowMs,
       guardResumedAtMs: (workerId) => this.worker(workerId)?.guardResumedAtMs ?? 0,
       capacity: (workerId) => this.worker(workerId)?.facts.capacity ?? 0,
       isFrozen: (workerId) => this.worker(workerId)?.table.frozen ?? false,
       event,
-      learned: (applied) => this.watchers.learn(applied),
     });
+    const { log } = this.checker;
+    this.workload = createWorkload?.({ plan, models: log.models, event });
+    log.add({ learn: (entry) => this.watchers.learn(entry) }, ...(this.workload?.checkers ?? []));
     this.links = new Links(
       new SimulatedNetwork<Message>(
         {
@@ -204,8 +205,7 @@ export class SchedulerRun {
     const healedAtMs = this.time.nowMs;
     const converged = await this.converge();
     this.healedAfterMs = this.time.nowMs - healedAtMs;
-    this.events.add('nominalTimeDecided', this.checker.schedules.decided);
-    this.checker.expect(converged, 'after the last repair every job ends', () => this.describe());
+    expectThat(converged, 'after the last repair every job ends', () => this.describe());
     this.checkEnd();
   }
 
@@ -269,8 +269,8 @@ export class SchedulerRun {
    * failure only when the number of unfinished jobs stops falling.
    */
   private async converge(): Promise<boolean> {
-    for (let open = Number.POSITIVE_INFINITY; this.checker.openJobs < open;) {
-      open = this.checker.openJobs;
+    for (let open = Number.POSITIVE_INFINITY; this.checker.jobs.unfinished.size < open;) {
+      open = this.checker.jobs.unfinished.size;
       if (await this.pass(() => this.isConverged(), HEALING_LIMIT_MS)) return true;
     }
     return false;
@@ -285,9 +285,9 @@ export class SchedulerRun {
 
   private isConverged(): boolean {
     if (!this.clients.areQuiet || !this.watchers.caughtUp) return false;
-    const { highestSlot, liveProcesses, openJobs } = this.checker;
-    if (this.clients.unanswered > 0 || liveProcesses > 0) return false;
-    if (openJobs > (this.workload?.abandonedJobs ?? 0)) return false;
+    const { highestSlot, processes, jobs } = this.checker;
+    if (this.clients.unanswered > 0 || processes.live.size > 0) return false;
+    if (jobs.unfinished.size > (this.workload?.abandonedJobs ?? 0)) return false;
     if (!this.coordinators.every(({ appliedSlot }) => appliedSlot === highestSlot)) return false;
     if (this.coordinators.filter(({ serving }) => serving).length !== 1) return false;
     return [...this.workers, ...this.handlerWorkers].every(({ unsettled }) => unsettled === 0);
@@ -296,29 +296,27 @@ export class SchedulerRun {
   private checkEnd(): void {
     const { checker, clients } = this;
     for (const jobId of clients.acknowledged) {
-      const state = checker.jobs.get(jobId)?.state;
-      const ended = state !== undefined && FINAL_JOB_STATES.has(state as never);
-      checker.expect(ended, 'no acknowledged job is lost', () => `${jobId} is ${state}`);
+      const state = checker.stateOf(jobId);
+      const ended = state !== undefined && FINAL_JOB_STATES.has(state);
+      expectThat(ended, 'no acknowledged job is lost', () => `${jobId} is ${state}`);
       for (const node of this.coordinators) {
         const seen = node.job(jobId)?.state;
         const at = (): string => `${jobId} is ${seen} at ${node.nodeId}`;
-        if (checker.deletedJobIds.has(jobId)) checker.expect(seen === undefined, 'a deleted job stays deleted', at);
-        else checker.expect(seen === state, 'no acknowledged job is lost', at);
+        if (checker.deletedJobIds.has(jobId)) expectThat(seen === undefined, 'a deleted job stays deleted', at);
+        else expectThat(seen === state, 'no acknowledged job is lost', at);
       }
     }
     for (const { nodeId, machine, parts } of this.coordinators) {
       const { degraded = [], lostJobRecords = 0 } = parts?.kernel.status() ?? {};
-      checker.expect(degraded.length === 0, 'no component is degraded', () => `${nodeId}: ${JSON.stringify(degraded)}`);
-      checker.expect(lostJobRecords === 0, 'the history loses no job', () => `${nodeId} lost ${lostJobRecords}`);
+      expectThat(degraded.length === 0, 'no component is degraded', () => `${nodeId}: ${JSON.stringify(degraded)}`);
+      expectThat(lostJobRecords === 0, 'the history loses no job', () => `${nodeId} lost ${lostJobRecords}`);
       machine?.checkInvariants();
       const fresh = machine?.recomputeStateHash() === machine?.stateHash();
-      checker.expect(fresh, 'the state hash is of the state', () => nodeId);
+      expectThat(fresh, 'the state hash is of the state', () => nodeId);
     }
-    const leaked = (): string => `${checker.queues.runningCount} held`;
-    checker.expect(checker.queues.runningCount === 0, 'no limit of a queue leaks', leaked);
     if (this.workload !== undefined) return;
-    checker.expect(checker.schedules.decided > 0, 'schedules fire', () => 'none did');
-    checker.expect(clients.acknowledged.size > 0, 'a run acknowledges jobs', () => 'none');
+    expectThat(this.events.of('nominalTimeDecided') > 0, 'schedules fire', () => 'none did');
+    expectThat(clients.acknowledged.size > 0, 'a run acknowledges jobs', () => 'none');
   }
 
   private sample(): void {
@@ -368,20 +366,19 @@ export class SchedulerRun {
         if (!started) events.add('restoredFromImage');
         this.checked(() => checker.restored(nodeId, slot, machine?.stateHash() ?? ''));
       },
-      applied: (node, applied, envelopes) => {
-        const { machine } = node;
+      applied: ({ nodeId, incarnation, machine }, envelopes, measured) => {
         if (machine === undefined) return;
         machine.checkTransitions();
         this.checked(() => {
-          checker.applied(node.nodeId, node.incarnation, applied, envelopes, machine.stateHash(), machine);
-          if (applied.slot % invariantsEachSlots === 0) machine.checkInvariants();
+          checker.applied({ nodeId, incarnation, view: machine, stateHash: machine.stateHash() }, envelopes, measured);
+          if (measured.applied.slot % invariantsEachSlots === 0) machine.checkInvariants();
         });
       },
       serving: (_node, ballot) => checker.serving(ballot),
       readRefused: () => events.add('roundOfDeposedLeaderFailed'),
       died: (node, reason, expected) => {
         this.checked(() =>
-          checker.expect(expected, 'no coordinator ends itself without cause', () => `${node.nodeId}: ${reason}`),
+          expectThat(expected, 'no coordinator ends itself without cause', () => `${node.nodeId}: ${reason}`),
         );
         events.add('endedItselfAfterFailedFlush');
         this.notice(node);
@@ -408,7 +405,11 @@ export class SchedulerRun {
         variesFailures: plan.variesFailures === true,
         createGuard: this.modules.createGuard ?? ((options, modules) => new Guard(options, modules)),
         processes: {
-          started: (started) => this.checked(() => checker.processStarted(started)),
+          started: (started) =>
+            this.checked(() => {
+              checker.processStarted(started);
+              this.workload?.processStarted?.(started);
+            }),
           ended: (ended) => checker.processEnded(ended),
         },
         heard: (workerId, sentAtMs, leader) => this.checked(() => checker.heard(workerId, sentAtMs, leader)),
@@ -464,13 +465,13 @@ export class SchedulerRun {
   }
 
   private describe(): string {
-    const open = [...this.checker.jobs.values()].filter(({ state }) => !FINAL_JOB_STATES.has(state as never));
-    const some = open.slice(0, 5).map(({ jobId, state, activeWorker }) => `${jobId} ${state} ${activeWorker ?? ''}`);
+    const open = [...this.checker.jobs.unfinished];
+    const some = open.slice(0, 5).map(({ jobId, state, attempt }) => `${jobId} ${state} ${attempt?.workerId ?? ''}`);
     const nodes = this.coordinators.map((it) => `${it.nodeId} ${it.appliedSlot}${it.serving ? ' serves' : ''}`);
     const machines = [...this.workers, ...this.handlerWorkers];
     const workers = machines.map(({ workerId, unsettled }) => `${workerId} holds ${unsettled}`);
     const facts = `${open.length} open (${some.join(', ')}), ${this.clients.unanswered} unanswered`;
-    return `${facts}, ${this.checker.liveProcesses} live, slot ${this.checker.highestSlot}, ${nodes.join(', ')}, ${workers.join(', ')}, ${this.watchers.describe()}`;
+    return `${facts}, ${this.checker.processes.live.size} live, slot ${this.checker.highestSlot}, ${nodes.join(', ')}, ${workers.join(', ')}, ${this.watchers.describe()}`;
   }
 
   private report(): RunReport {

@@ -1,5 +1,5 @@
 import type { CoordinatorKernel } from '@synod/coordinator';
-import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView } from '@synod/jobs';
+import type { JobSpec } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
 import type { Caller, MethodCodec } from './cluster/calls.js';
@@ -7,13 +7,17 @@ import type { HandlerMachineModules } from './durable/handler-machine.js';
 import type { METHODS } from './cluster/methods.js';
 import type { SimulatedProcess } from './cluster/process.js';
 import type { JobProcess } from './workers/process-table.js';
+import type { Models } from '../checkers/all-checkers.js';
+import type { LogChecker } from '../checkers/log-checker.js';
+import type { CountEvent } from '../common/counts.js';
+import type { SchedulerPlan } from './plan.js';
 
 /** Clients and checks that a world runs in place of the usual clients. Each run needs its own instance. */
 export interface Workload {
   /** Runs the clients. The run doesn't end before this has resolved. */
   run(clients: WorkloadClients): Promise<void>;
-  /** Checks a log entry. Called once for each entry, in order. */
-  learn(entry: LearnedEntry): void;
+  /** What follows the log besides the checkers that every log has. */
+  readonly checkers?: readonly LogChecker[];
   /** Checks a job's process when it starts. */
   processStarted?(process: JobProcess): void;
   /** Called for each coordinator process, before its features are installed. */
@@ -24,29 +28,14 @@ export interface Workload {
   readonly abandonedJobs?: number;
 }
 
+/** Creates the workload of one run. `models` has what the shared checkers know of that run's log. */
+export type CreateWorkload = (run: { plan: SchedulerPlan; models: Models; event: CountEvent }) => Workload;
+
 export interface WatchedCoordinator {
   readonly kernel: CoordinatorKernel;
   readonly process: SimulatedProcess;
   /** Runs a check, and fails the run if it throws, without disturbing the coordinator. */
   readonly checked: (check: () => void) => void;
-}
-
-/** Adds to one of the counters in the run's report. */
-export type CountEvent = (name: string, count?: number) => void;
-
-export interface LearnedEntry extends AppliedEntry {
-  readonly envelopes: readonly CommandEnvelope[];
-  /** For each command, false if the log has had it before, so that it changed nothing. */
-  readonly isNew: readonly boolean[];
-  /** The earliest time at which the entry's events can have happened. `timeMs` is the latest. */
-  readonly earliestMs: number;
-  /** The simulation's own time, which neither jumps nor stands still as the log's time can. */
-  readonly nowMs: number;
-  /** The number of leaders that have served so far. */
-  readonly reigns: number;
-  /** The replica that has just applied the entry. A checker may compare its answers with a model. */
-  readonly view?: JobsView | undefined;
-  readonly specOf: (jobId: string) => JobSpec;
 }
 
 export interface WorkloadClients {

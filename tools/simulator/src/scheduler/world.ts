@@ -5,6 +5,7 @@ import { planScheduler, SCHEDULER_WORLD } from './plan.js';
 import type { SchedulerPlan } from './plan.js';
 import { SchedulerRun } from './run.js';
 import type { SchedulerModules } from './run.js';
+import type { CreateWorkload } from './workload.js';
 
 /**
  * The simulation that tests coordinators, agents and guards. It runs the product's real logic on simulated machines,
@@ -20,6 +21,32 @@ export function schedulerWorld(modules: SchedulerModules = {}): World<SchedulerP
     keepFaults,
     simpler,
     simulate: (plan): Promise<RunReport> => new SchedulerRun(plan, modules).execute(),
+  };
+}
+
+/** How a world differs from `scheduler`. */
+export interface Preset {
+  /** Changes the plan that the seed has in `scheduler`. */
+  readonly plan: (plan: SchedulerPlan) => SchedulerPlan;
+  /** The clients that run in place of the usual ones. */
+  readonly workload?: CreateWorkload;
+  /** Describes the further kinds of fault that the plan injects. */
+  readonly moreFaults?: Readonly<Record<string, string>>;
+  /** Describes the events without which the world would prove little. */
+  readonly mustReach: Readonly<Record<string, string>>;
+}
+
+export function worldOfPreset(name: string, preset: Preset, modules: SchedulerModules): World<SchedulerPlan> {
+  const scheduler = schedulerWorld();
+  const { workload, moreFaults = {}, mustReach } = preset;
+  return {
+    ...scheduler,
+    name,
+    faultKinds: [...scheduler.faultKinds, ...Object.keys(moreFaults)],
+    faultDescriptions: { ...scheduler.faultDescriptions, ...moreFaults },
+    mustReach,
+    plan: (seed) => preset.plan({ ...scheduler.plan(seed), world: name }),
+    simulate: (plan) => new SchedulerRun(plan, modules, workload).execute(),
   };
 }
 
@@ -46,7 +73,8 @@ function keepFaults(plan: SchedulerPlan, kinds: readonly string[]): SchedulerPla
 
 function simpler(plan: SchedulerPlan): SchedulerPlan[] {
   const plans: SchedulerPlan[] = [];
-  const { link, stream, workers, coordinators, jobs } = plan;
+  const { link, stream, workers, coordinators, jobs, workflowSteps = 0 } = plan;
+  if (workflowSteps > 10) plans.push({ ...plan, workflowSteps: Math.floor(workflowSteps / 2) });
   if (link !== PERFECT_LINK) plans.push({ ...plan, link: PERFECT_LINK });
   if (stream.lossRate > 0) plans.push({ ...plan, stream: { ...stream, lossRate: 0 } });
   if (workers.length > 1) plans.push({ ...plan, workers: workers.slice(0, -1) });

@@ -1,10 +1,16 @@
-import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobsView } from '@synod/jobs';
-import type { JobChange } from './job-changes.js';
+import { expectThat } from '../../common/violation.js';
+import type { JobChange, ObservedEntry } from '../observed-entry.js';
 
 /** Checks that a clean-up keeps its deadline, that the cluster acts at the deadline, and that nothing starts afterwards. */
-export function checkCleanUp({ before, after, wasRetried }: JobChange, view: JobsView): void {
+export function checkCleanUps({ handlerJobs, view, commands }: ObservedEntry): void {
+  // One of the entry's commands may have set the time back.
+  const latestTimeMs = Math.max(view.timeMs, ...commands.map(({ timeMs }) => timeMs));
+  for (const change of handlerJobs) checkCleanUp(change, view, latestTimeMs);
+}
+
+function checkCleanUp({ before, after, wasRetried }: JobChange, view: JobsView, latestTimeMs: number): void {
   const cleanUp = after.journal?.cleanUp;
   if (cleanUp === undefined) return checkNoneIsMissing(before, after);
   const detail = () => `${after.jobId} is ${after.state} with ${JSON.stringify(cleanUp)} at ${view.timeMs}`;
@@ -14,12 +20,14 @@ export function checkCleanUp({ before, after, wasRetried }: JobChange, view: Job
       ? Infinity
       : (earlier.latestDeadlineMs ?? earlier.deadlineMs);
   const { deadlineMs, latestDeadlineMs = deadlineMs, heldSinceMs, overtook } = cleanUp;
-  assert(
+  expectThat(
     deadlineMs <= latestDeadlineMs && latestDeadlineMs <= latestMs,
     'the latest deadline of a clean-up is never put off',
     detail,
   );
-  assert(
+  const isInTime = deadlineMs <= latestTimeMs + (after.spec.cleanUpTimeoutMs ?? Infinity);
+  expectThat(earlier !== undefined || isInTime, 'a new clean-up has no more time than its timeout', detail);
+  expectThat(
     cleanUp.state !== 'finished' || overtook === undefined,
     'a clean-up that overtook its work is not finished',
     detail,
@@ -27,20 +35,24 @@ export function checkCleanUp({ before, after, wasRetried }: JobChange, view: Job
 
   if (cleanUp.awaitsCalledJobs) {
     const lastAttempt = after.attempts.at(-1)?.attempt ?? 0;
-    assert(lastAttempt <= cleanUp.afterAttempt, 'a clean-up starts after its called jobs have ended', detail);
+    expectThat(lastAttempt <= cleanUp.afterAttempt, 'a clean-up starts after its called jobs have ended', detail);
   } else if (cleanUp.state === 'running') {
-    assert(!FINAL_JOB_STATES.has(after.state), 'a finished job shows how its clean-up has ended', detail);
+    expectThat(!FINAL_JOB_STATES.has(after.state), 'a finished job shows how its clean-up has ended', detail);
     // The clock of an overdue clean-up isn't stopped. A reset of cluster time can put its deadline in the future again.
     const wasOverdue = before?.state === 'ready' && earlier !== undefined && earlier.heldSinceMs === undefined;
     if (after.state === 'ready' && cleanUp.latestDeadlineMs !== undefined && deadlineMs > view.timeMs && !wasOverdue) {
-      assert(heldSinceMs !== undefined, 'waiting for an attempt costs a clean-up no time', detail);
+      expectThat(heldSinceMs !== undefined, 'waiting for an attempt costs a clean-up no time', detail);
     }
     const endMs = heldSinceMs === undefined ? deadlineMs : latestDeadlineMs;
     // No timer fires while a restored cluster is held.
     const isWatched = view.hold !== undefined || (view.nextDueMs ?? Infinity) <= Math.max(endMs, view.timeMs);
-    assert(isWatched || awaitsKey(after), 'a clean-up ends by its deadline', detail);
+    expectThat(isWatched || awaitsKey(after), 'a clean-up ends by its deadline', detail);
   } else {
-    assert(after.state !== 'waiting' && after.state !== 'ready', 'no attempt follows the end of a clean-up', detail);
+    expectThat(
+      after.state !== 'waiting' && after.state !== 'ready',
+      'no attempt follows the end of a clean-up',
+      detail,
+    );
   }
 }
 
@@ -53,5 +65,5 @@ function checkNoneIsMissing(before: JobChange['before'], after: JobChange['after
   if (after.spec.cleanUpTimeoutMs === undefined) return;
   const hasJustFailed = before?.state === 'running' && after.state === 'failed' && !after.cancelRequested;
   const hasTimedOut = hasJustFailed && after.attempts.at(-1)?.state === 'timedOut';
-  assert(!hasTimedOut, 'a job cleans up after its final timeout', () => after.jobId);
+  expectThat(!hasTimedOut, 'a job cleans up after its final timeout', () => after.jobId);
 }

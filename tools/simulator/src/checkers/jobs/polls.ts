@@ -1,85 +1,61 @@
-import { fencingTokenToString } from '@synod/contracts';
-import type { AttemptReport, JobEvent, JobSpec } from '@synod/jobs';
-import { Violation } from '../../common/violation.js';
-import type { JobProcess } from '../../scheduler/workers/process-table.js';
-import type { CountEvent, LearnedEntry } from '../../scheduler/workload.js';
+import type { AttemptEnd, JobEvent, JobId, JobSpec } from '@synod/jobs';
+import type { CountEvent } from '../../common/counts.js';
+import { expectThat } from '../../common/violation.js';
+import type { LogChecker } from '../log-checker.js';
+import type { EventOf, Moment, ObservedCommand } from '../observed-entry.js';
+import type { JobModel } from './job-model.js';
+import { reportOf } from './tries.js';
 
 const RULES = {
   notYet: 'a poll goes on after "not yet" until its timeout, and only then',
   timeout: 'a poll ends with the first "not yet" after its timeout, and has a check by then',
-  pause: 'a poll holds no worker between its checks',
+  pause: 'a poll pauses for its interval, or until its deadline',
   retries: '"not yet" uses no retry, and starts the counts of failed and lost attempts again',
 } as const;
-
-/** An event's time is known only to lie within the times of its log entry. */
-interface TimeRange {
-  readonly earliestMs: number;
-  readonly timeMs: number;
-}
 
 interface Poll {
   readonly policy: NonNullable<JobSpec['poll']>;
   /** When the latest check was assigned. */
-  readonly assigned: TimeRange;
-  deadline: TimeRange | undefined;
-  /** The processes that have started since that assignment, by fencing token. */
-  readonly processes: Map<string, JobProcess>;
-  /** When the next check is due. Undefined unless the job is between two checks. */
-  nextCheckMs: number | undefined;
-  /** Whether a user has changed the job since its latest check, which may have given it a new delay. */
-  isRescheduled: boolean;
+  assignedAtMs: number;
+  deadlineMs: number | undefined;
+  isBetweenChecks: boolean;
   failuresInARow: number;
   lossesInARow: number;
   /** What the end of the last attempt demands of the job. */
   must: 'goOn' | 'fail' | undefined;
-  isCancelled: boolean;
 }
 
 /** Checks every command that polls against "Polling" in docs/reference/workflows.md. */
-export class PollChecker {
-  private readonly polls = new Map<string, Poll>();
-  /** The ends of attempts that workers have reported in this entry, by fencing token. */
-  private readonly reports = new Map<string, AttemptReport>();
+export class PollChecker implements LogChecker {
+  private readonly polls = new Map<JobId, Poll>();
+  /** The polls that have met a reset of the time, or an unusual report. They are not checked further. */
+  private readonly unchecked = new Set<JobId>();
 
-  constructor(private readonly count: CountEvent) {}
+  constructor(
+    private readonly jobs: JobModel,
+    private readonly count: CountEvent,
+  ) {}
 
-  beginEntry({ envelopes, replies, isNew }: LearnedEntry): void {
-    this.reports.clear();
-    for (const [index, { body }] of envelopes.entries()) {
-      const reply = replies[index];
-      if (!isNew[index] || body.type !== 'reportAttempts' || reply?.type !== 'attemptsReported') continue;
-      for (const [at, report] of body.reports.entries()) {
-        if (reply.outcomes[at] !== 'applied' || report.end === undefined) continue;
-        this.reports.set(fencingTokenToString(report.fencingToken), report);
-      }
+  learnCommand({ body, reply, rewoundMs }: ObservedCommand): void {
+    if (rewoundMs > 0) for (const jobId of this.polls.keys()) this.stopChecking(jobId);
+    if (body.type === 'retryJob' && reply.type !== 'refused' && this.polls.get(body.jobId)?.isBetweenChecks) {
+      this.count('pollCheckedAtOnce');
     }
   }
 
-  processStarted(process: JobProcess): void {
-    const poll = this.polls.get(process.jobId);
-    if (poll !== undefined) poll.processes.set(process.fencingToken, process);
-  }
-
-  follow(event: JobEvent, entry: LearnedEntry): void {
-    if (event.type === 'attemptAssigned') return this.beginCheck(event.jobId, entry);
+  learnEvent(event: JobEvent, moment: Moment): void {
+    if (event.type === 'attemptAssigned') return this.beginCheck(event, moment.timeMs);
     const poll = 'jobId' in event ? this.polls.get(event.jobId) : undefined;
     if (poll === undefined) return;
     switch (event.type) {
       case 'attemptFinished':
-        return this.endCheck(poll, event, entry);
-      case 'jobWaits':
-        return checkPause(poll, event, entry);
-      case 'jobChanged':
-        poll.isRescheduled = true;
-        return;
-      case 'jobReady':
-        return this.endPause(poll, event.jobId, entry);
-      case 'jobRetried':
-        if (event.failedAttempts <= poll.failuresInARow && event.lostAttempts <= poll.lossesInARow) return;
-        throw new Violation(RULES.retries, JSON.stringify(event));
+        return this.endCheck(poll, event, moment);
+      case 'jobRetried': {
+        const isRight = event.failedAttempts <= poll.failuresInARow && event.lostAttempts <= poll.lossesInARow;
+        return expectThat(isRight, RULES.retries, () => JSON.stringify(event));
+      }
       case 'cancelRequested':
-        poll.isCancelled = true;
-        if (poll.nextCheckMs !== undefined) this.count('pollCancelledBetweenChecks');
+        if (poll.isBetweenChecks) this.count('pollCancelledBetweenChecks');
         return;
       case 'jobFinished':
         return this.endPoll(poll, event);
@@ -88,98 +64,87 @@ export class PollChecker {
     }
   }
 
-  private beginCheck(jobId: string, { earliestMs, timeMs, specOf }: LearnedEntry): void {
-    const { poll: policy } = specOf(jobId);
-    if (policy === undefined) {
-      // A duplicate may have replaced a unique job that polled.
+  private stopChecking(jobId: JobId): void {
+    this.polls.delete(jobId);
+    this.unchecked.add(jobId);
+  }
+
+  private beginCheck({ jobId }: EventOf<'attemptAssigned'>, timeMs: number): void {
+    const { spec } = this.jobs.get(jobId);
+    const poll = this.polls.get(jobId);
+    if (spec?.poll === undefined || spec.task.kind !== 'exec' || this.unchecked.has(jobId)) {
       this.polls.delete(jobId);
-      return;
+    } else if (poll === undefined) {
+      const counts = { failuresInARow: 0, lossesInARow: 0, isBetweenChecks: false };
+      this.polls.set(jobId, {
+        policy: spec.poll,
+        assignedAtMs: timeMs,
+        deadlineMs: undefined,
+        must: undefined,
+        ...counts,
+      });
+    } else {
+      expectThat(poll.must !== 'fail', RULES.timeout, `${jobId} was assigned again`);
+      poll.assignedAtMs = timeMs;
+      poll.isBetweenChecks = false;
+      poll.must = undefined;
     }
-    const earlier = this.polls.get(jobId);
-    if (earlier?.nextCheckMs !== undefined) throw new Violation(RULES.pause, `${jobId} was assigned while it waited`);
-    if (earlier?.must === 'fail') throw new Violation(RULES.timeout, `${jobId} was assigned again`);
-    this.polls.set(jobId, {
-      policy,
-      assigned: { earliestMs, timeMs },
-      deadline: earlier?.deadline,
-      processes: new Map(),
-      nextCheckMs: undefined,
-      isRescheduled: false,
-      failuresInARow: earlier?.failuresInARow ?? 0,
-      lossesInARow: earlier?.lossesInARow ?? 0,
-      must: undefined,
-      isCancelled: false,
-    });
   }
 
-  private endCheck(poll: Poll, event: Extract<JobEvent, { type: 'attemptFinished' }>, entry: LearnedEntry): void {
+  private endCheck(poll: Poll, event: EventOf<'attemptFinished'>, moment: Moment): void {
     const { jobId, end } = event;
-    const token = fencingTokenToString(event.fencingToken);
-    const report = this.reports.get(token);
+    const { spec, isCancelled } = this.jobs.get(jobId);
+    const report = reportOf(event, moment);
+    const reported = report?.end;
     const notYet = poll.policy.notYet.length > 0 ? poll.policy.notYet : [1];
-    if (report?.end?.outcome === 'failed' && notYet.includes(report.end.exitCode ?? 0)) {
-      if (poll.processes.get(token)?.end === undefined) throw new Violation(RULES.pause, `${jobId} still runs`);
-      if (!poll.isCancelled) this.checkNotYet(poll, event, entry);
-    } else if (end.outcome === 'snoozed' || end.errorType === 'PollTimedOut') {
-      throw new Violation(RULES.notYet, `${jobId} is ${end.outcome} after ${JSON.stringify(report?.end)}`);
-    } else if (end.outcome === 'lost') {
+    if (isCancelled) return;
+    if (reported !== undefined && !isPlain(reported)) return this.stopChecking(jobId);
+    if (reported?.outcome === 'failed' && notYet.includes(reported.exitCode ?? 0)) {
+      return this.checkNotYet(poll, event, moment.timeMs);
+    }
+    const isTakenForNotYet = end.outcome === 'snoozed' || end.errorType === 'PollTimedOut';
+    expectThat(!isTakenForNotYet, RULES.notYet, () => `${jobId} is ${end.outcome} after ${JSON.stringify(reported)}`);
+    if (end.outcome === 'lost') {
       poll.lossesInARow += 1;
-      if (poll.deadline !== undefined) this.count('pollLostACheck');
-    } else if (end.outcome === 'failed') {
+      if (poll.deadlineMs !== undefined) this.count('pollLostACheck');
+    } else if (end.outcome === 'failed' || end.outcome === 'timedOut') {
       poll.failuresInARow += 1;
-      const hasRetry = poll.failuresInARow < (entry.specOf(jobId).retry?.maxAttempts ?? 1);
-      if (hasRetry && !report?.retryAdvice?.isFinal) poll.must = 'goOn';
-      if (poll.must === 'goOn' && poll.deadline !== undefined) this.count('pollRetriedAfterNotYet');
+      const { maxAttempts = 1, notRetriedExitCodes = [], notRetriedErrors = [] } = spec?.retry ?? {};
+      const mayBeFinal = report?.retryAdvice?.isFinal || notRetriedExitCodes.length + notRetriedErrors.length > 0;
+      if (poll.failuresInARow < maxAttempts && !mayBeFinal) poll.must = 'goOn';
+      if (poll.must === 'goOn' && poll.deadlineMs !== undefined) this.count('pollRetriedAfterNotYet');
     }
   }
 
-  private checkNotYet(
-    poll: Poll,
-    { jobId, end }: Extract<JobEvent, { type: 'attemptFinished' }>,
-    now: TimeRange,
-  ): void {
-    const { assigned, policy } = poll;
-    poll.deadline ??= {
-      earliestMs: assigned.earliestMs + policy.timeoutMs,
-      timeMs: assigned.timeMs + policy.timeoutMs,
-    };
-    const { deadline } = poll;
-    const detail = `${jobId} is ${end.outcome} at ${now.timeMs}, with the deadline ${deadline.timeMs}`;
-    const hasGivenUp = end.outcome === 'timedOut' && end.errorType === 'PollTimedOut';
-    if (!hasGivenUp && now.earliestMs >= deadline.timeMs) throw new Violation(RULES.timeout, detail);
-    if (hasGivenUp ? now.timeMs < deadline.earliestMs : end.outcome !== 'snoozed')
-      throw new Violation(RULES.notYet, detail);
-    poll.must = hasGivenUp ? 'fail' : 'goOn';
+  private checkNotYet(poll: Poll, { jobId, end }: EventOf<'attemptFinished'>, timeMs: number): void {
+    const { policy } = poll;
+    poll.deadlineMs ??= poll.assignedAtMs + policy.timeoutMs;
+    const leftMs = poll.deadlineMs - timeMs;
+    const detail = () => `${jobId} has ${leftMs} ms left, and ends with ${JSON.stringify(end)}`;
+    if (leftMs <= 0) {
+      expectThat(end.outcome === 'timedOut' && end.errorType === 'PollTimedOut', RULES.timeout, detail);
+    } else {
+      expectThat(end.outcome === 'snoozed', RULES.notYet, detail);
+      expectThat(end.snoozeMs === Math.min(policy.everyMs, leftMs), RULES.pause, detail);
+    }
+    poll.must = leftMs <= 0 ? 'fail' : 'goOn';
+    poll.isBetweenChecks = leftMs > 0;
     poll.failuresInARow = 0;
     poll.lossesInARow = 0;
   }
 
-  private endPause(poll: Poll, jobId: string, { timeMs, envelopes }: LearnedEntry): void {
-    const { nextCheckMs = 0, isRescheduled } = poll;
-    poll.nextCheckMs = undefined;
-    if (timeMs >= nextCheckMs || isRescheduled) return;
-    if (!envelopes.some(({ body }) => body.type === 'retryJob'))
-      throw new Violation(RULES.pause, `${jobId} woke early`);
-    this.count('pollCheckedAtOnce');
-  }
-
-  private endPoll(poll: Poll, { jobId, state }: Extract<JobEvent, { type: 'jobFinished' }>): void {
+  private endPoll(poll: Poll, { jobId, state }: EventOf<'jobFinished'>): void {
     this.polls.delete(jobId);
-    if (poll.must === 'goOn' && !poll.isCancelled) throw new Violation(RULES.retries, `${jobId} is ${state}`);
-    if (poll.must === 'fail' && state !== 'failed') throw new Violation(RULES.timeout, `${jobId} is ${state}`);
+    expectThat(poll.must !== 'goOn' || this.jobs.get(jobId).isCancelled, RULES.retries, `${jobId} is ${state}`);
+    expectThat(poll.must !== 'fail' || state === 'failed', RULES.timeout, `${jobId} is ${state}`);
     if (poll.must === 'fail') this.count('pollTimedOut');
-    if (state === 'succeeded' && poll.deadline !== undefined) this.count('pollSucceededAfterNotYet');
+    if (state === 'succeeded' && poll.deadlineMs !== undefined) this.count('pollSucceededAfterNotYet');
   }
 }
 
-/** The pause after "not yet" lasts for the poll's interval, or until its deadline if that comes first. */
-function checkPause(poll: Poll, event: Extract<JobEvent, { type: 'jobWaits' }>, now: TimeRange): void {
-  const { policy, deadline, isRescheduled } = poll;
-  const { jobId, reason, untilMs } = event;
-  if (reason !== 'snooze' || deadline === undefined || isRescheduled) return;
-  poll.nextCheckMs = untilMs;
-  const detail = `${jobId} waits from ${now.timeMs} until ${untilMs}, with the deadline ${deadline.timeMs}`;
-  if (untilMs > Math.min(now.timeMs + policy.everyMs, deadline.timeMs)) throw new Violation(RULES.timeout, detail);
-  if (untilMs < Math.min(now.earliestMs + policy.everyMs, deadline.earliestMs))
-    throw new Violation(RULES.pause, detail);
+/** Whether an end asks for nothing special. The cluster may record any other end differently than it was reported. */
+function isPlain({ outcome, exitCode, snoozeMs, restarted, suspendedOn, waitsForValueStore }: AttemptEnd): boolean {
+  return (
+    (snoozeMs ?? restarted ?? suspendedOn ?? waitsForValueStore) === undefined && (outcome !== 'succeeded' || !exitCode)
+  );
 }

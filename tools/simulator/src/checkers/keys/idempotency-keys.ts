@@ -1,7 +1,8 @@
-import { assert } from '@synod/base';
-import { DEFAULT_JOBS_OPTIONS, LASTING_KEYS_LEVEL } from '@synod/jobs';
-import type { Command, CommandEnd, CommandReply, JobEvent, JobsOptions } from '@synod/jobs';
-import type { LogEntry } from '../handlers/job-changes.js';
+import { LASTING_KEYS_LEVEL } from '@synod/jobs';
+import type { Command, CommandReply, JobEvent, JobsOptions } from '@synod/jobs';
+import { expectThat } from '../../common/violation.js';
+import type { LogChecker } from '../log-checker.js';
+import type { ObservedCommand, ObservedEntry } from '../observed-entry.js';
 
 const SAME_ANSWER = "a user's idempotency key gives its first answer for its whole lifetime";
 const KNOWN_IS_ANSWERED = 'a known idempotency key is never refused for lack of room';
@@ -27,39 +28,29 @@ interface HeldKey extends KeyUse {
 }
 
 /** Uses only commands and replies to work out which users' keys the cluster must still remember. */
-export class IdempotencyKeysModel {
+export class IdempotencyKeyChecker implements LogChecker {
   private readonly held = new Map<string, HeldKey>();
-  private readonly options: JobsOptions;
 
-  constructor(options: Partial<JobsOptions>) {
-    this.options = { ...DEFAULT_JOBS_OPTIONS, ...options };
-  }
+  constructor(private readonly options: JobsOptions) {}
 
-  /** Follows an entry command by command. Throws an `InvariantViolation` if a reply contradicts the model. */
-  check({ commands, isResent, applied }: LogEntry, commandEnds: readonly CommandEnd[], levelBefore: number): void {
+  learnCommand({ body, reply, events, timeMs }: ObservedCommand, { levelBefore }: ObservedEntry): void {
     if (levelBefore < LASTING_KEYS_LEVEL) return;
-    for (const [index, { timeMs, eventCount }] of commandEnds.entries()) {
-      for (const { id, untilMs } of this.held.values()) if (untilMs <= timeMs) this.held.delete(id);
-      const command = commands[index]?.body;
-      const reply = applied.replies[index];
-      if (!command || !reply || isResent[index]) continue;
-      const events = applied.events.slice(commandEnds[index - 1]?.eventCount ?? 0, eventCount);
-      this.follow(command, reply, usersKeysOf(command, reply, events), timeMs);
-    }
+    for (const { id, untilMs } of this.held.values()) if (untilMs <= timeMs) this.held.delete(id);
+    this.follow(body, reply, usersKeysOf(body, reply, events), timeMs);
   }
 
   private follow(command: Command, reply: CommandReply, uses: readonly KeyUse[], timeMs: number): void {
     if (reply.type === 'refused' && reply.refusal.code === 'idempotencyKeysFull') {
-      assert(uses.length > 0, GENERATED_IS_ACCEPTED, () => command.type);
+      expectThat(uses.length > 0, GENERATED_IS_ACCEPTED, () => command.type);
       const hasNewKey = uses.some(({ id }) => !this.held.has(id));
-      assert(hasNewKey, KNOWN_IS_ANSWERED, () => command.type);
+      expectThat(hasNewKey, KNOWN_IS_ANSWERED, () => command.type);
     }
     for (const use of uses) {
       if (use.answer === undefined) continue;
       const first = this.held.get(use.id);
       if (first !== undefined) {
         const isSame = use.isRepeat && use.answer === first.answer;
-        assert(isSame, SAME_ANSWER, () => `${use.id}: ${first.answer}, and then ${use.answer}`);
+        expectThat(isSame, SAME_ANSWER, () => `${use.id}: ${first.answer}, and then ${use.answer}`);
       } else if (!use.isRepeat) {
         this.hold(use, timeMs);
       }
@@ -69,9 +60,9 @@ export class IdempotencyKeysModel {
   private hold(use: KeyUse, timeMs: number): void {
     const { idempotencyKeyLifetimeMs, maxUserKeys } = this.options;
     this.held.set(use.id, { ...use, untilMs: timeMs + (use.lifetimeMs ?? idempotencyKeyLifetimeMs) });
-    assert(this.held.size <= maxUserKeys, BOUNDED, () => `${this.held.size} keys`);
+    expectThat(this.held.size <= maxUserKeys, BOUNDED, () => `${this.held.size} keys`);
     const ofQueue = [...this.held.values()].filter(({ queue }) => queue !== undefined && queue === use.queue);
-    assert(ofQueue.length < Math.max(2, maxUserKeys), SHARED, () => `${use.queue} has ${ofQueue.length} keys`);
+    expectThat(ofQueue.length < Math.max(2, maxUserKeys), SHARED, () => `${use.queue} has ${ofQueue.length} keys`);
   }
 }
 

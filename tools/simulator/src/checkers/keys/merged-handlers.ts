@@ -1,14 +1,14 @@
-import { assert } from '@synod/base';
 import type { JobRecord, JobSpec } from '@synod/jobs';
-import type { CheckedEntry } from '../../fuzzer/checks/entry-checks.js';
+import { expectThat } from '../../common/violation.js';
+import type { ObservedEntry } from '../observed-entry.js';
 
 const FIRST_LEVEL = 19;
 
 /** Checks that a submission is answered only with jobs of its own handlers, if it is the last command of its entry. */
-export function checkMergedHandlers({ commands, isResent, applied, levelBefore, findJob }: CheckedEntry): void {
+export function checkMergedHandlers({ commands, levelBefore, findJob }: ObservedEntry): void {
   const command = commands.at(-1)?.body;
-  const reply = applied.replies.at(-1);
-  if (levelBefore < FIRST_LEVEL || command?.type !== 'submitJobs' || isResent.at(-1)) return;
+  const reply = commands.at(-1)?.reply;
+  if (levelBefore < FIRST_LEVEL || command?.type !== 'submitJobs') return;
   if (reply?.type !== 'jobsSubmitted' || reply.replayed) return;
   for (const position of reply.duplicates ?? []) {
     const spec = command.specs[position] as JobSpec;
@@ -19,7 +19,7 @@ export function checkMergedHandlers({ commands, isResent, applied, levelBefore, 
         later > position && reply.jobIds[later] === jobId && (onDuplicate === 'replace' || onDuplicate === 'cancel'),
     );
     if (job === undefined || mayBeReplaced || mayBeIdOfFlow(spec, job)) continue;
-    assert(
+    expectThat(
       handlerOf(spec) === handlerOf(job.spec),
       'a submission is not merged into a job of another handler',
       () => `${handlerOf(spec)} into ${jobId}`,

@@ -1,7 +1,8 @@
-import { assert } from '@synod/base';
 import { hasUniqueKey, replacesPending } from '@synod/jobs';
-import type { Command, CommandEnd, CommandReply, JobEvent, JobId, JobRecord, JobSpec } from '@synod/jobs';
-import type { LogEntry } from '../handlers/job-changes.js';
+import type { Command, CommandReply, JobEvent, JobId, JobSpec } from '@synod/jobs';
+import { expectThat } from '../../common/violation.js';
+import type { LogChecker } from '../log-checker.js';
+import type { Moment, ObservedCommand, ObservedEntry } from '../observed-entry.js';
 
 const ONE_JOB = 'a key with uniqueForMs has one job until it is free';
 const FREE_AGAIN = 'a key is free when its reservation has ended';
@@ -20,28 +21,40 @@ interface Reservation {
 }
 
 /** Works out which keys are reserved from commands, replies and events, without reading the state's own reservations. */
-export class ReservedKeysModel {
+export class ReservedKeyChecker implements LogChecker {
   private readonly jobs = new Map<JobId, KeyedJob>();
   private readonly reservations = new Map<string, Reservation>();
   private readonly expiredKeys = new Set<string>();
   /** When the time falls, an expired reservation may return. Such a key is not checked until it gets a new job. */
   private readonly uncertainKeys = new Set<string>();
   private nowMs = 0;
+  private slot = 0;
   /** The jobs whose end in the latest entry has left their key without an unfinished job or a reservation. */
   readonly leftKeyFree = new Set<JobId>();
 
-  constructor(private readonly findJob: (jobId: JobId) => JobRecord | undefined) {}
+  learnCommand({ body, reply, events, timeMs }: ObservedCommand, { slot }: ObservedEntry): void {
+    if (slot !== this.slot) this.leftKeyFree.clear();
+    this.slot = slot;
+    this.setTime(timeMs);
+    this.followCommand(body, reply, events);
+  }
 
-  /** Follows an entry command by command. Throws an `InvariantViolation` if an outcome contradicts the model. */
-  check({ commands, isResent, applied }: LogEntry, commandEnds: readonly CommandEnd[]): void {
-    this.leftKeyFree.clear();
-    for (const [index, { timeMs, eventCount }] of commandEnds.entries()) {
-      const events = applied.events.slice(commandEnds[index - 1]?.eventCount ?? 0, eventCount);
-      const command = commands[index]?.body;
-      const reply = applied.replies[index];
-      this.setTime(timeMs);
-      if (command && reply && !isResent[index]) this.followCommand(command, reply, events);
-      for (const event of events) this.followEvent(event);
+  learnEvent(event: JobEvent, { entry }: Moment): void {
+    if (!('jobId' in event)) return;
+    const job = this.jobs.get(event.jobId);
+    if (job === undefined) {
+      if (event.type === 'jobSubmitted') this.createdWithoutRequest(event.jobId, entry);
+    } else if (event.type === 'jobFinished') {
+      this.ended(job);
+    } else if (event.type === 'jobReopened') {
+      job.hasEnded = false;
+      // A corrected definition without a key leaves the earlier reservations to expire.
+      if (job.spec.uniqueKey === undefined) return;
+      for (const reservation of this.reservationsOf(job)) reservation.freeAtMs = Infinity;
+      this.takeKey(job.jobId, job.spec);
+    } else if (event.type === 'jobChanged' && event.queue !== job.spec.queue) {
+      job.spec = { ...job.spec, queue: event.queue };
+      this.takeKey(job.jobId, job.spec);
     }
   }
 
@@ -96,7 +109,7 @@ export class ReservedKeysModel {
 
   private checkAnswer(spec: JobSpec, jobId: JobId): void {
     this.checkHolder(jobId, spec);
-    assert(!this.isFree(spec) || !this.jobs.get(jobId)?.hasEnded, FREE_AGAIN, () => `${keyOf(spec)}: ${jobId}`);
+    expectThat(!this.isFree(spec) || !this.jobs.get(jobId)?.hasEnded, FREE_AGAIN, () => `${keyOf(spec)}: ${jobId}`);
   }
 
   private replaced(jobId: JobId, given: JobSpec): void {
@@ -107,28 +120,9 @@ export class ReservedKeysModel {
     this.takeKey(jobId, job.spec);
   }
 
-  private followEvent(event: JobEvent): void {
-    if (!('jobId' in event)) return;
-    const job = this.jobs.get(event.jobId);
-    if (job === undefined) {
-      if (event.type === 'jobSubmitted') this.createdWithoutRequest(event.jobId);
-    } else if (event.type === 'jobFinished') {
-      this.ended(job);
-    } else if (event.type === 'jobReopened') {
-      job.hasEnded = false;
-      // A corrected definition without a key leaves the earlier reservations to expire.
-      if (job.spec.uniqueKey === undefined) return;
-      for (const reservation of this.reservationsOf(job)) reservation.freeAtMs = Infinity;
-      this.takeKey(job.jobId, job.spec);
-    } else if (event.type === 'jobChanged' && event.queue !== job.spec.queue) {
-      job.spec = { ...job.spec, queue: event.queue };
-      this.takeKey(job.jobId, job.spec);
-    }
-  }
-
   /** The record is from the end of the entry. If it has `uniqueForMs`, a later command has replaced the job. */
-  private createdWithoutRequest(jobId: JobId): void {
-    const record = this.findJob(jobId);
+  private createdWithoutRequest(jobId: JobId, { findJob }: ObservedEntry): void {
+    const record = findJob(jobId);
     if (record?.spec.uniqueKey === undefined) return;
     const { uniqueForMs: _uniqueForMs, ...spec } = record.spec;
     this.answered(spec, jobId, true);
@@ -169,7 +163,7 @@ export class ReservedKeysModel {
 
   private checkHolder(jobId: JobId, spec: JobSpec): void {
     const holderId = this.reservations.get(keyOf(spec))?.jobId ?? jobId;
-    assert(holderId === jobId, ONE_JOB, () => `${keyOf(spec)} is reserved for ${holderId}, but went to ${jobId}`);
+    expectThat(holderId === jobId, ONE_JOB, () => `${keyOf(spec)} is reserved for ${holderId}, but went to ${jobId}`);
   }
 
   private isFree(spec: JobSpec): boolean {

@@ -1,33 +1,49 @@
+import type { JobEvent } from '@synod/jobs';
+import type { CountEvent } from '../../common/counts.js';
 import { expectThat } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../../scheduler/workload.js';
+import type { JobModel } from '../jobs/job-model.js';
+import type { LogChecker } from '../log-checker.js';
+import type { Moment, ObservedCommand } from '../observed-entry.js';
+import type { LimitChecker } from './limit-checker.js';
+import { queueLimit } from './limit-rules.js';
 
-/** Checks the `maxUnfinished` of one queue, by counting its jobs from the events in the log. */
-export class CapChecker {
-  private unfinished = 0;
+/** Checks that a queue accepts the submissions that fit its `maxUnfinished`, and no others. */
+export class CapChecker implements LogChecker {
+  /** How many jobs were ever staged. Some of them may take room although they don't exist yet. */
+  private stagedJobs = 0;
 
   constructor(
-    private readonly queue: string,
-    private readonly cap: number,
-    private readonly event: CountEvent,
+    private readonly jobs: JobModel,
+    private readonly limits: LimitChecker,
+    private readonly count: CountEvent,
   ) {}
 
-  learn({ events, envelopes, replies, isNew, specOf }: LearnedEntry): void {
-    let peak = this.unfinished;
-    for (const event of events) {
-      if (event.type !== 'jobSubmitted' && event.type !== 'jobFinished') continue;
-      if (specOf(event.jobId).queue !== this.queue) continue;
-      this.unfinished += event.type === 'jobSubmitted' ? 1 : -1;
-      peak = Math.max(peak, this.unfinished);
-    }
-    const detail = `${peak} of ${this.cap}`;
-    expectThat(peak <= this.cap, 'no queue exceeds its maxUnfinished', detail);
+  learnCommand({ body, reply }: ObservedCommand): void {
+    if (body.type === 'stageJobs') this.stagedJobs += body.specs.length;
+    if (body.type !== 'submitJobs' || reply.type !== 'refused' || reply.refusal.code !== 'queueCapReached') return;
+    const { queue, retryAfterMs } = reply.refusal;
+    const needed = this.unfinishedIn(queue) + this.stagedJobs + body.specs.length;
+    const detail = () => `${needed} jobs for ${JSON.stringify(reply.refusal)}`;
+    expectThat(needed > this.capOf(queue), 'a queue refuses only what does not fit', detail);
+    expectThat(retryAfterMs > 0, 'a full queue says when to try again', detail);
+    this.count('fullQueueRefused');
+  }
 
-    for (const [index, { body }] of envelopes.entries()) {
-      const reply = isNew[index] ? replies[index] : undefined;
-      if (body.type !== 'submitJobs' || reply?.type !== 'refused' || reply.refusal.code !== 'queueCapReached') continue;
-      expectThat(peak + body.specs.length > this.cap, 'a queue refuses only what does not fit', detail);
-      expectThat(reply.refusal.retryAfterMs > 0, 'a full queue says when to try again', detail);
-      this.event('fullQueueRefused');
-    }
+  learnEvent(event: JobEvent, { command }: Moment): void {
+    if (event.type !== 'jobSubmitted' || command?.reply.type !== 'jobsSubmitted') return;
+    const { queue } = this.jobs.get(event.jobId);
+    const cap = this.capOf(queue);
+    // Steps, array tasks and on-failure jobs are created even in a full queue.
+    if (cap === Infinity || !command.reply.jobIds.includes(event.jobId)) return;
+    const unfinished = this.unfinishedIn(queue);
+    expectThat(unfinished <= cap, 'no submission exceeds maxUnfinished', `${queue} has ${unfinished} of ${cap}`);
+  }
+
+  private capOf(queue: string): number {
+    return this.limits.limits[queueLimit(queue)]?.settings.maxUnfinished ?? Infinity;
+  }
+
+  private unfinishedIn(queue: string): number {
+    return [...this.jobs.unfinished].filter((job) => job.queue === queue).length;
   }
 }

@@ -1,4 +1,6 @@
-import type { Command, CommandReply, KeyLimits, LimitSettings, RateLimit } from '@synod/jobs';
+import { rateOf } from '@synod/jobs';
+import type { Command, KeyLimits, LimitSettings, RateLimit } from '@synod/jobs';
+import type { ObservedCommand } from '../observed-entry.js';
 
 export interface Pause {
   readonly isManual: boolean;
@@ -12,15 +14,18 @@ interface KeyRules {
 }
 
 interface LimitRules {
-  readonly settings: LimitSettings;
+  readonly settings: Omit<LimitSettings, 'rate'> & {
+    readonly rate?: RateLimit | undefined;
+    readonly maxUnfinished?: number;
+  };
   readonly pause: Pause;
   readonly keys: Readonly<Record<string, KeyRules>>;
 }
 
-/** The named limits by name, as the log's commands describe them. */
+/** The limits by name, as the log's commands describe them. A queue's own settings are a limit over that one queue. */
 export type Limits = Readonly<Record<string, LimitRules>>;
 
-/** What a named limit allows all of its jobs together, or those with one key. */
+/** What a limit allows all of its jobs together, or those with one key. */
 export interface Allowance {
   /** The name of the limit, followed by the key if there is one. */
   readonly id: string;
@@ -32,28 +37,20 @@ export interface Allowance {
   readonly pause: Pause;
 }
 
-export interface LimitedJob {
-  readonly queue: string;
-  readonly limitKey?: string | undefined;
-}
-
-export const NO_PAUSE: Pause = { isManual: false, untilMs: 0 };
+const NO_PAUSE: Pause = { isManual: false, untilMs: 0 };
 const NO_KEY_RULES: KeyRules = { limits: {}, pause: NO_PAUSE };
+
+/** Returns the name of the limit that stands for a queue's own settings. No named limit has a space in its name. */
+export function queueLimit(queue: string): string {
+  return `queue ${queue}`;
+}
 
 export function isPaused({ isManual, untilMs }: Pause, timeMs: number): boolean {
   return isManual || untilMs > timeMs;
 }
 
-/** Returns the pause of a limit, a key or a queue after a command that pauses or resumes it. */
-export function pauseAfter(pause: Pause, command: { paused: boolean; forMs?: number }, timeMs: number): Pause {
-  const { paused, forMs } = command;
-  if (!paused) return NO_PAUSE;
-  if (forMs === undefined) return { ...pause, isManual: true };
-  return { ...pause, untilMs: forMs === 0 ? 0 : Math.max(pause.untilMs, timeMs + forMs) };
-}
-
-/** Returns the allowances that all need room for the job to start. */
-export function allowancesOf(limits: Limits, { queue, limitKey }: LimitedJob): Allowance[] {
+/** Returns the allowances that all need room for a job of this queue and key to start. */
+export function allowancesOf(limits: Limits, queue: string, limitKey: string | undefined): Allowance[] {
   return Object.entries(limits)
     .filter(([, { settings }]) => settings.queues.includes(queue))
     .flatMap(([name, limit]) => [
@@ -62,11 +59,10 @@ export function allowancesOf(limits: Limits, { queue, limitKey }: LimitedJob): A
     ]);
 }
 
-/** Returns an allowance's rate in another version of the limits, whichever queues its limit has there. */
-export function rateIn(limits: Limits, name: string, limitKey: string | undefined): RateLimit | undefined {
+export function allowanceIn(limits: Limits, name: string, limitKey: string | undefined): Allowance | undefined {
   const limit = limits[name];
   if (limit === undefined) return undefined;
-  return (limitKey === undefined ? totalAllowance(name, limit) : keyAllowance(name, limit, limitKey)).rate;
+  return limitKey === undefined ? totalAllowance(name, limit) : keyAllowance(name, limit, limitKey);
 }
 
 function totalAllowance(name: string, { settings, pause }: LimitRules): Allowance {
@@ -87,39 +83,69 @@ function keyAllowance(name: string, { settings, keys }: LimitRules, limitKey: st
   };
 }
 
-/** Returns the limits after a command that has had an effect at `timeMs`. */
-export function limitsAfter(limits: Limits, command: Command, reply: CommandReply, timeMs: number): Limits {
-  if (!('name' in command)) return limits;
-  const { [command.name]: limit, ...others } = limits;
-  const changed = (changes: Partial<LimitRules>): Limits => ({
-    ...limits,
-    [command.name]: { pause: NO_PAUSE, keys: {}, ...limit, ...changes } as LimitRules,
-  });
-  const key = ('limitKey' in command ? limit?.keys[command.limitKey] : undefined) ?? NO_KEY_RULES;
-  const withKey = (limitKey: string, rules: KeyRules) => changed({ keys: { ...limit?.keys, [limitKey]: rules } });
-  const noNumbers = { queues: limit?.settings.queues ?? [], maxRunning: 0, maxRunningPerKey: 0 };
-  switch (command.type) {
+/** Returns the limits after a command. It is the same object if the command has not touched them. */
+export function limitsAfter(limits: Limits, command: ObservedCommand): Limits {
+  const { body, reply } = command;
+  const isChange =
+    reply.type === 'queueChanged' || (reply.type === 'definitionApplied' && reply.change !== 'unchanged');
+  const name = 'queue' in body && body.queue ? queueLimit(body.queue) : 'name' in body ? body.name : undefined;
+  if (!isChange || name === undefined) return limits;
+  const { [name]: known, ...others } = limits;
+  // Pruning resumes nothing. A limit without numbers, pauses and keys restricts as little as a deleted one.
+  if (body.type === 'deleteLimit' && body.apply === undefined) return others;
+  const queues = 'queue' in body && body.queue ? [body.queue] : [];
+  const limit = known ?? { settings: withoutNumbers(queues), pause: NO_PAUSE, keys: {} };
+  const changes = changesBy(command, limit);
+  return changes === undefined ? limits : { ...limits, [name]: { ...limit, ...changes } };
+}
+
+function changesBy({ body, reply, timeMs }: ObservedCommand, limit: LimitRules): Partial<LimitRules> | undefined {
+  const { queues } = limit.settings;
+  const key = ('limitKey' in body ? limit.keys[body.limitKey] : undefined) ?? NO_KEY_RULES;
+  const withKey = (limitKey: string, rules: KeyRules) => ({ keys: { ...limit.keys, [limitKey]: rules } });
+  switch (body.type) {
+    case 'setQueue':
     case 'setLimit': {
-      const startsPaused =
-        command.apply?.pausesQueue && reply.type === 'definitionApplied' && reply.change === 'created';
-      return changed({ settings: command.settings, ...(startsPaused && { pause: { ...NO_PAUSE, isManual: true } }) });
+      const startsPaused = body.apply?.pausesQueue && reply.type === 'definitionApplied' && reply.change === 'created';
+      return {
+        settings: body.type === 'setLimit' ? body.settings : { ...body.settings, queues, rate: rateOf(body.settings) },
+        pause: startsPaused ? { ...limit.pause, isManual: true } : limit.pause,
+      };
     }
+    case 'pauseQueue':
     case 'pauseLimit':
-      return changed({ pause: pauseAfter(limit?.pause ?? NO_PAUSE, command, timeMs) });
+      return { pause: pauseAfter(limit.pause, body, timeMs) };
+    case 'resetQueue':
     case 'resetLimit':
-      return changed({ settings: noNumbers, pause: NO_PAUSE });
     case 'deleteLimit':
-      // Pruning resumes nothing. A limit without numbers, pauses and keys restricts as little as a deleted one.
-      return command.apply === undefined ? others : changed({ settings: noNumbers });
+      return { settings: withoutNumbers(queues), pause: isPrune(body) ? limit.pause : NO_PAUSE };
+    case 'setQueueKey':
     case 'setLimitKey':
-      return withKey(command.limitKey, { ...key, limits: command.limits });
+      return withKey(body.limitKey, { ...key, limits: body.limits });
+    case 'pauseQueueKey':
     case 'pauseLimitKey':
-      return withKey(command.limitKey, { ...key, pause: pauseAfter(key.pause, command, timeMs) });
+      return withKey(body.limitKey, { ...key, pause: pauseAfter(key.pause, body, timeMs) });
+    case 'resetQueueKey':
     case 'resetLimitKey':
-      return withKey(command.limitKey, NO_KEY_RULES);
+      return withKey(body.limitKey, NO_KEY_RULES);
     default:
-      return limits;
+      return undefined;
   }
+}
+
+function isPrune(command: Command): boolean {
+  return 'apply' in command && command.apply !== undefined;
+}
+
+function withoutNumbers(queues: readonly string[]): LimitSettings {
+  return { queues, maxRunning: 0, maxRunningPerKey: 0 };
+}
+
+/** Returns the pause of a limit or a key after a command that pauses or resumes it. */
+function pauseAfter(pause: Pause, { paused, forMs }: { paused: boolean; forMs?: number }, timeMs: number): Pause {
+  if (!paused) return NO_PAUSE;
+  if (forMs === undefined) return { ...pause, isManual: true };
+  return { ...pause, untilMs: forMs === 0 ? 0 : Math.max(pause.untilMs, timeMs + forMs) };
 }
 
 /** Returns the limits after the cluster's time has been set back. Each timed pause keeps the time that it had left. */

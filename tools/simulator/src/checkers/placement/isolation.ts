@@ -1,23 +1,27 @@
-import { assert } from '@synod/base';
 import type { JobRecord } from '@synod/jobs';
-import type { CheckedEntry } from '../../fuzzer/checks/entry-checks.js';
+import { expectThat } from '../../common/violation.js';
+import type { ObservedEntry } from '../observed-entry.js';
 
 const FIRST_LEVEL_WITH_ISOLATION = 19;
 
 /** Checks each new attempt against the attempts that its worker had already. It uses none of the state machine's rules. */
-export function checkIsolation({ machine, applied, levelBefore }: CheckedEntry): void {
+export function checkIsolation({ view, events, levelBefore }: ObservedEntry): void {
   if (levelBefore < FIRST_LEVEL_WITH_ISOLATION) return;
-  for (const event of applied.events) {
-    if (event.type !== 'attemptAssigned' || machine.worker(event.workerId)?.launcher !== undefined) continue;
-    const attempts = machine.activeAttempts(event.workerId);
+  for (const event of events) {
+    if (event.type !== 'attemptAssigned' || view.worker(event.workerId)?.launcher !== undefined) continue;
+    const attempts = view.activeAttempts(event.workerId);
     const position = attempts.findIndex(({ fencingToken }) => fencingToken.counter === event.fencingToken.counter);
-    const group = attempts.slice(0, position + 1).map(({ jobId }) => machine.job(jobId) as JobRecord);
+    const group = attempts.slice(0, position + 1).map(({ jobId }) => view.job(jobId) as JobRecord);
     const suspects = group.filter(isSuspect);
     const detail = () => group.map((job) => `${job.jobId} ${job.lostAttempts}/${job.spec.maxLostAttempts}`).join(', ');
     if (suspects.length === 0 || group.some(mayJustHaveBeenCleared)) continue;
-    assert(suspects.length === group.length, 'a suspect shares its worker only with suspects', detail);
+    expectThat(suspects.length === group.length, 'a suspect shares its worker only with suspects', detail);
     for (const suspect of suspects) {
-      assert(group.length - 1 <= allowedNeighbours(suspect), 'a suspect has no more neighbours than it may', detail);
+      expectThat(
+        group.length - 1 <= allowedNeighbours(suspect),
+        'a suspect has no more neighbours than it may',
+        detail,
+      );
     }
   }
 }

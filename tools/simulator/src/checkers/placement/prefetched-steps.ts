@@ -1,46 +1,52 @@
-import { ChildStates, hasEnded, supportsFeature } from '@synod/jobs';
+import { ChildStates, hasEnded } from '@synod/jobs';
 import type { JobRecord, JobsView } from '@synod/jobs';
-import { Violation } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../../scheduler/workload.js';
-import { parentsOf } from '../../scheduler/prefetch/recallable.js';
+import { expectThat } from '../../common/violation.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { LogChecker } from '../log-checker.js';
+import type { EventOf, ObservedEntry } from '../observed-entry.js';
 
 /** Checks which workflow steps are prefetched, and counts what then happens to them and their workflows. */
-export class StepChecker {
+export class PrefetchedStepChecker implements LogChecker {
   private readonly prefetchedIds = new Set<string>();
 
-  constructor(private readonly event: CountEvent) {}
+  constructor(private readonly count: CountEvent) {}
 
-  learn({ view, events, retired }: LearnedEntry): void {
-    if (view === undefined) return;
+  learn({ view, events, retired }: ObservedEntry): void {
     for (const event of events) {
-      if (event.type === 'attemptAssigned') this.assigned(event.jobId, event.workerId, view);
+      if (event.type === 'attemptAssigned') this.assigned(event, view);
       if (event.type === 'attemptFinished' && this.prefetchedIds.has(event.jobId) && event.attempt === 1) {
-        this.event(`prefetchedStep ${event.end.outcome}`);
+        this.count(`prefetchedStep ${event.end.outcome}`);
       }
     }
-    if (retired.some(wasCancelledByTimeout)) this.event('stepTimedOut');
+    if (retired.some(wasCancelledByTimeout)) this.count('stepTimedOut');
   }
 
-  private assigned(jobId: string, workerId: string, view: JobsView): void {
-    const job = view.job(jobId);
-    if (job?.part?.step === undefined) return;
-    if (!view.activeAttempt(jobId)?.prefetched) {
+  private assigned(event: EventOf<'attemptAssigned'>, view: JobsView): void {
+    const { jobId, workerId, part, fencingToken } = event;
+    const job = part?.step === undefined ? undefined : view.job(jobId);
+    if (job === undefined) return;
+    const active = view.activeAttempt(jobId);
+    if (!active?.prefetched || active.fencingToken.counter !== fencingToken.counter) {
       if (this.prefetchedIds.delete(jobId) && job.attempts[0]?.end?.outcome === 'failed') {
-        this.event('prefetchedStepRetried');
+        this.count('prefetchedStepRetried');
       }
       return;
     }
     const parents = parentsOf(job, view);
     const problem = problemOf(job, parents);
-    if (problem !== undefined) throw new Violation(`no step is prefetched ${problem}`, jobId);
-    if (!supportsFeature(view.worker(workerId)?.labels ?? {}, 'recalls')) {
-      throw new Violation('a step is prefetched only by a worker that answers recalls', `${jobId} on ${workerId}`);
-    }
+    expectThat(problem === undefined, `no step is prefetched ${problem}`, jobId);
+    expectThat(event.prefetched === true, 'a step is prefetched only by a worker that answers recalls', workerId);
     this.prefetchedIds.add(jobId);
-    this.event('stepPrefetched');
-    if (parents.length > 1) this.event('nestedStepPrefetched');
-    if (parents.some(({ retriedAtMs = 0 }) => retriedAtMs > 0)) this.event('stepPrefetchedAfterRetry');
+    this.count('stepPrefetched');
+    if (parents.length > 1) this.count('nestedStepPrefetched');
+    if (parents.some(({ retriedAtMs = 0 }) => retriedAtMs > 0)) this.count('stepPrefetchedAfterRetry');
   }
+}
+
+/** Returns the workflows and arrays above an unfinished job, with the outermost one last. */
+export function parentsOf({ part }: JobRecord, view: JobsView): JobRecord[] {
+  const parent = part && view.job(part.parent);
+  return parent === undefined ? [] : [parent, ...parentsOf(parent, view)];
 }
 
 function problemOf(step: JobRecord, parents: readonly JobRecord[]): string | undefined {

@@ -1,46 +1,46 @@
-import { assert } from '@synod/base';
 import type { FiringDecision, JobEvent } from '@synod/jobs';
-import type { CheckedEntry } from '../../fuzzer/checks/entry-checks.js';
+import { expectThat } from '../../common/violation.js';
+import type { ObservedEntry } from '../observed-entry.js';
 
 const FIRST_LEVEL = 19;
 const LATE_MS = 10_000;
 
 /** Checks that no backfilled time is skipped or cancelled, and that a refused command creates no run. */
-export function checkBackfills({ commands, isResent, applied, levelBefore }: CheckedEntry): void {
+export function checkBackfills({ commands, levelBefore }: ObservedEntry): void {
   if (levelBefore < FIRST_LEVEL) return;
-  for (const [index, { body }] of commands.entries()) {
-    const reply = applied.replies[index];
+  for (const { body, reply, events } of commands) {
     // A command that was built before the level rose follows the earlier rules.
-    if (body.type !== 'backfillSchedule' || isResent[index] || !(body.admits ?? body.isAdmitted)) continue;
-    const runIds = decisionsOf(applied.events, body.scheduleId).flatMap(({ origin, jobId }) =>
+    if (body.type !== 'backfillSchedule' || !(body.admits ?? body.isAdmitted)) continue;
+    const runIds = decisionsOf(events, body.scheduleId).flatMap(({ origin, jobId }) =>
       origin === 'backfill' && jobId !== undefined ? [jobId] : [],
     );
-    if (reply?.type === 'scheduleBackfilled') {
+    if (reply.type === 'scheduleBackfilled') {
       const workdays = body.nominalMs.length - (body.dayOffMs?.length ?? 0);
-      assert(reply.fired === workdays, 'a backfill fires each of its times', () => `${reply.fired} of ${workdays}`);
+      expectThat(reply.fired === workdays, 'a backfill fires each of its times', () => `${reply.fired} of ${workdays}`);
     }
-    if (commands.length > 1) continue;
-    assert(reply?.type !== 'refused' || runIds.length === 0, 'a refused backfill fires nothing');
-    const cancelled = applied.events.filter(
-      (event) => event.type === 'cancelRequested' && runIds.includes(event.jobId),
+    expectThat(reply.type !== 'refused' || runIds.length === 0, 'a refused backfill fires nothing', body.scheduleId);
+    const cancelled = events.filter((event) => event.type === 'cancelRequested' && runIds.includes(event.jobId));
+    expectThat(
+      cancelled.length === 0 || body.isRepair === true,
+      'a backfill cancels none of its own runs',
+      body.scheduleId,
     );
-    assert(cancelled.length === 0 || body.isRepair === true, 'a backfill cancels none of its own runs');
   }
 }
 
 /** Checks that the overlap policy skips no missed time that the catch-up policy fires. */
-export function checkMissedRuns({ commands, applied, levelBefore, machine }: CheckedEntry): void {
+export function checkMissedRuns({ commands, events, levelBefore, view }: ObservedEntry): void {
   const command = commands.at(-1)?.body;
   if (levelBefore < FIRST_LEVEL || command?.type !== 'fireSchedules') return;
   if (commands.some(({ body }) => body.type === 'setSchedule' || body.type === 'deleteSchedule')) return;
   for (const { scheduleId } of command.due) {
-    const spec = machine.schedule(scheduleId)?.spec;
+    const spec = view.schedule(scheduleId)?.spec;
     if (spec?.catchUp !== 'all' && spec?.catchUp !== 'window') continue;
-    const decisions = decisionsOf(applied.events, scheduleId).filter(({ origin }) => origin === 'timer');
+    const decisions = decisionsOf(events, scheduleId).filter(({ origin }) => origin === 'timer');
     for (const { reason, fromMs, count, decidedAtMs } of decisions) {
       if (reason !== 'overlap' && reason !== 'bufferFull') continue;
       const isPunctual = decidedAtMs - fromMs <= LATE_MS + spec.jitterMs && (count === 1 || commands.length > 1);
-      assert(isPunctual, 'no missed time is skipped for an overlap', () => `${scheduleId} at ${fromMs}`);
+      expectThat(isPunctual, 'no missed time is skipped for an overlap', () => `${scheduleId} at ${fromMs}`);
     }
   }
 }

@@ -2,7 +2,7 @@ import { stepsOf } from '@synod/jobs';
 import type { JobEvent, JobRecord, JobState, Step } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
 import type { Day, Outcome, Reading } from './day.js';
-import { acceptedCommands, recordOf } from '../observed-entry.js';
+import { isAcceptedSignal, recordOf } from '../observed-entry.js';
 import type { ObservedEntry } from '../observed-entry.js';
 import { RepairChecker } from './repair-checker.js';
 import { RULES } from './rules.js';
@@ -46,11 +46,9 @@ export class RunModel {
   }
 
   /** A signal has no event, so it counts from the start of its entry. */
-  private noteSignals({ envelopes, replies }: ObservedEntry): void {
-    for (const [index, { body }] of envelopes.entries()) {
-      const reply = replies[index];
-      if (body.type !== 'signalJob' || body.rejected || reply?.type !== 'jobSignalled') continue;
-      if (reply.outcome !== 'delivered' && reply.outcome !== 'kept') continue;
+  private noteSignals({ commands }: ObservedEntry): void {
+    for (const { body, reply } of commands) {
+      if (body.type !== 'signalJob' || body.rejected || !isAcceptedSignal(reply)) continue;
       const run = this.runs.get(body.jobId);
       const step = body.part === undefined ? undefined : run?.steps[body.part];
       if (step !== undefined) run?.signalled.add(step.name);
@@ -83,7 +81,11 @@ export class RunModel {
     this.runs.set(jobId, run);
     const day = this.days.get(firing.scheduleId, firing.date);
     const isCopy = !entry.events.some((event) => event.type === 'scheduleDecided' && event.decision.jobId === jobId);
-    if (!isCopy) this.days.fixTimes(day, acceptedCommands(entry));
+    if (!isCopy)
+      this.days.fixTimes(
+        day,
+        entry.accepted.map(({ body }) => body),
+      );
     day.hasDoubtfulTimes ||= day.times === undefined;
     this.repairs.add(run, (scheduleId, date) => this.days.get(scheduleId, date));
     this.dayOf(run)?.unfinished.add(jobId);
@@ -149,7 +151,7 @@ export class RunModel {
       note.jobId === '' && note.reason !== '' ? (run.steps[note.index] ?? []) : [],
     );
     // A clean-up, or a step that handles a failure, runs however the days stand.
-    const isExempt = Object.values(step.needs).some((need) => need === 'failed' || need === 'finished');
+    const isExempt = step.always || Object.values(step.needs).some((need) => need === 'failed' || need === 'finished');
     const readings = new Map<string, readonly Reading[]>();
     for (const [name, wait] of run.waits) {
       if (!before.has(name)) continue;
@@ -256,7 +258,7 @@ export class RunModel {
 
 /** Notes the steps that any of the entry's retries has marked as succeeded, because a later retry can remove a mark. */
 function noteMarkedSteps(run: Run, entry: ObservedEntry): void {
-  const indexes = acceptedCommands(entry).flatMap((command) =>
+  const indexes = entry.accepted.flatMap(({ body: command }) =>
     command.type === 'retryJob' && command.jobId === run.jobId ? (command.markedSteps ?? []) : [],
   );
   for (const [index, { name }] of run.steps.entries()) if (indexes.includes(index)) run.marked.add(name);

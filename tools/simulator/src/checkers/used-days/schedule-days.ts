@@ -1,7 +1,6 @@
 import { frequencyOf } from '@synod/coordinator';
 import type { Command, DueSchedule, JobEvent } from '@synod/jobs';
 import { Day } from './day.js';
-import { acceptedCommands } from '../observed-entry.js';
 import type { ObservedEntry } from '../observed-entry.js';
 
 interface Schedule {
@@ -41,10 +40,12 @@ export class ScheduleDays {
   change({ scheduleId, revision, change }: Extract<JobEvent, { type: 'scheduleChanged' }>, entry: ObservedEntry): void {
     const timing = entry.view.schedule(scheduleId)?.spec.timing;
     const before = this.schedules.get(scheduleId);
-    const isRetimed = acceptedCommands(entry).some(
-      (command) =>
-        command.type === 'setSchedule' && command.scheduleId === scheduleId && command.spec.timing !== before?.timing,
-    );
+    const isRetimed = entry.accepted
+      .map(({ body }) => body)
+      .some(
+        (command) =>
+          command.type === 'setSchedule' && command.scheduleId === scheduleId && command.spec.timing !== before?.timing,
+      );
     if (change === 'deleted') this.schedules.delete(scheduleId);
     else this.schedules.set(scheduleId, { revision, timing });
     for (const [key, day] of this.days) {

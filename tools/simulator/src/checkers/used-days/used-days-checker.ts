@@ -7,12 +7,13 @@ import type { CountSituation } from './rules.js';
 import { RunModel } from './run-model.js';
 import type { Run } from './run.js';
 import { Verdicts } from './verdicts.js';
+import type { LogChecker } from '../log-checker.js';
 
 /**
- * Checks the days of schedules, and the runs that are shown as outdated (ADR 0092), against a model of its own. The
- * fuzzer and the world `all-features` share it. It reads none of the revisions or uses that the state machine stores.
+ * Checks the days of schedules, and the runs that are shown as outdated (ADR 0092), against a model of its own.
+ * It reads none of the revisions or uses that the state machine stores.
  */
-export class UsedDaysChecker {
+export class UsedDaysChecker implements LogChecker {
   readonly model: RunModel;
   /** The cause that each successful run was last shown with. */
   private readonly shown = new WeakMap<Outcome, string | undefined>();
@@ -23,7 +24,6 @@ export class UsedDaysChecker {
     this.model = new RunModel(count);
   }
 
-  /** Call this once for each log entry, in order. Throws a `Violation`. */
   learn(entry: ObservedEntry): void {
     this.model.learn(entry);
     if (entry.events.some((event) => this.mayChangeADay(event))) this.check(entry.view);

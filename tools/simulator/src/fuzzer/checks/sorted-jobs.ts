@@ -1,13 +1,12 @@
 import { assert } from '@synod/base';
 import { compareRanked, keptOutcomeOf, rankOf, shownView, SORTED_STATES } from '@synod/jobs';
-import type { JobsView, RankedJob, SortedIndex } from '@synod/jobs';
-import type { CheckedEntry } from './entry-checks.js';
+import type { JobId, JobRecord, JobsView, RankedJob, SortedIndex } from '@synod/jobs';
 
 /** So few that later entries change a queue's jobs while its index is being built. */
 const INDEXED_PER_ENTRY = 3;
 
 /** Compares the sorted indexes with the jobs' records. Only the twin gets these indexes, and it loses them at each restart. */
-export function checkSortedJobs({ twin, findJob }: CheckedEntry): void {
+export function checkSortedJobs(twin: JobsView, findJob: (jobId: JobId) => JobRecord | undefined): void {
   const view = shownView(twin);
   const jobs = view.listJobs({ queue: '', states: ['waiting', 'ready'], includesChildren: true }, undefined, Infinity);
   for (const { queue } of view.queues()) {

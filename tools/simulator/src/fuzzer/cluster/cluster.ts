@@ -15,17 +15,12 @@ import type {
   JobId,
   JobRecord,
   JobsOptions,
+  MeasuredEntry,
   Omission,
   WriteTry,
 } from '@synod/jobs';
-import { UsedDaysChecker } from '../../checkers/used-days/used-days-checker.js';
-import { ApprovalsModel } from '../../checkers/workflows/approvals.js';
-import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
-import { IdempotencyKeysModel } from '../../checkers/keys/idempotency-keys.js';
-import { handlerJobChanges } from '../../checkers/handlers/job-changes.js';
-import { NamedLimitsModel } from '../checks/named-limits.js';
-import { ReservedKeysModel } from '../../checkers/keys/reserved-keys.js';
-import { WritesModel } from '../../checkers/keys/writes.js';
+import { LogObserver } from '../../checkers/log-observer.js';
+import { checkReplicas, checkSameQueries } from '../checks/replicas.js';
 import { prefetchSituationsOf } from '../coverage/prefetch-situations.js';
 import { raceSituationsOf } from '../coverage/race-situations.js';
 import { loadRelease } from '../release.js';
@@ -60,7 +55,6 @@ export interface Write {
 
 interface Proposal {
   readonly bytes: Uint8Array;
-  readonly isResent: boolean;
   readonly resolve: (reply: CommandReply) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -86,17 +80,12 @@ export class Cluster {
   readonly writes: (Write & { readonly principal: string })[] = [];
   /** The time and the caller of the commands that are proposed now. */
   step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
-  /** The checks that run after each entry. Undefined skips them. */
-  check: typeof checkEntry | undefined = checkEntry;
+  /** False skips the slow checks, which read the whole state after each entry. */
+  checksReplicas = true;
   /** What an entry or its checks threw. The cluster then applies nothing more. */
   private failure: { readonly error: unknown } | undefined;
   private readonly released: ReleasedReplica | undefined;
-  private readonly usedDays: UsedDaysChecker;
-  private readonly reservedKeys = new ReservedKeysModel((jobId) => this.findJob(jobId));
-  private readonly namedLimits = new NamedLimitsModel((jobId) => this.findJob(jobId));
-  private readonly approvals: ApprovalsModel;
-  private readonly idempotencyKeys: IdempotencyKeysModel;
-  private readonly writesModel = new WritesModel();
+  private readonly observer: LogObserver;
   private proposals: Proposal[] = [];
   private sent: readonly Uint8Array[] = [];
 
@@ -104,11 +93,9 @@ export class Cluster {
     readonly options: Partial<JobsOptions>,
     private readonly setup: ClusterSetup = {},
   ) {
-    this.usedDays = new UsedDaysChecker((situation) => setup.onReached?.(situation));
-    this.idempotencyKeys = new IdempotencyKeysModel(options);
+    this.observer = new LogObserver(options, (situation) => setup.onReached?.(situation));
     this.machine = createJobsStateMachine(options);
     this.machine.checkTransitions();
-    this.approvals = new ApprovalsModel(this.machine, (jobId) => this.findJob(jobId));
     this.twin = new Twin(options);
     const release = setup.releaseCommit === undefined ? undefined : loadRelease(setup.releaseCommit);
     this.released = release && new ReleasedReplica(release, options, this.machine);
@@ -140,23 +127,24 @@ export class Cluster {
     }
     const bytes = encodeCommand(this.envelopeOf(this.withProposedWorker(command), write));
     this.sent = [bytes, ...this.sent.slice(0, KEPT_COMMANDS - 1)];
-    return this.enqueue(bytes, false);
+    return this.enqueue(bytes);
   }
 
   /** Sends an earlier command again, as a coordinator does after a change of leader. 0 is the latest command. */
   async resend(age: number): Promise<void> {
     const bytes = this.sent[age];
-    if (bytes !== undefined) await this.enqueue(bytes, true);
+    if (bytes !== undefined) await this.enqueue(bytes);
   }
 
   /** Applies empty entries until the next entry has this slot. */
   skipTo(slot: number): void {
     while (this.machine.appliedSlot + 1 < slot) {
-      const applied = this.machine.apply(this.machine.appliedSlot + 1, []);
+      const measured = this.machine.measureWork(this.machine.appliedSlot + 1, []);
+      const { applied } = measured;
       this.twin.machine.apply(applied.slot, []);
       this.released?.apply([], applied);
       this.history.applied(applied, this.machine);
-      this.usedDays.learn({ ...applied, envelopes: [], view: this.machine });
+      this.observe([], measured);
     }
   }
 
@@ -171,7 +159,7 @@ export class Cluster {
   restartTwin(): void {
     this.twin.restart();
     checkSameQueries(this.machine, this.twin.machine);
-    this.usedDays.check(this.twin.machine);
+    this.observer.models.usedDays.check(this.twin.machine);
     this.released?.exchangeCheckpoints(this.twin.machine);
   }
 
@@ -186,6 +174,7 @@ export class Cluster {
 
   beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void {
     this.machine.beginNewGroup(base, restoredAtMs, omission);
+    this.observer.beginNewGroup(this.machine);
     this.twin.beginNewGroup(base, restoredAtMs, omission);
     this.released?.beginNewGroup(base, restoredAtMs, omission);
   }
@@ -225,9 +214,9 @@ export class Cluster {
     };
   }
 
-  private enqueue(bytes: Uint8Array, isResent: boolean): Promise<CommandReply> {
+  private enqueue(bytes: Uint8Array): Promise<CommandReply> {
     if (this.proposals.length === 0) setImmediate(() => this.flush());
-    return new Promise((resolve, reject) => this.proposals.push({ bytes, isResent, resolve, reject }));
+    return new Promise((resolve, reject) => this.proposals.push({ bytes, resolve, reject }));
   }
 
   private flush(): void {
@@ -246,44 +235,28 @@ export class Cluster {
   /** Each replica decodes the entry itself, so that they share no objects. */
   private apply(proposals: readonly Proposal[]): AppliedEntry {
     const entry = proposals.map(({ bytes }) => bytes);
-    const { machine, options } = this;
+    const { machine } = this;
     const slot = machine.appliedSlot + 1;
     const commands = entry.map(decodeCommand);
-    const levelBefore = machine.featureLevel;
-    const { applied, jobIds: usedJobIds, commandEnds } = machine.measureWork(slot, commands);
+    const measured = machine.measureWork(slot, commands);
+    const { applied } = measured;
     this.released?.apply(entry, applied);
     const twin = this.twin.machine;
-    // The twin and the history have not seen the entry yet.
-    const findBefore = (jobId: JobId) => twin.job(jobId) ?? this.history.find(jobId);
-    const handlerJobs = handlerJobChanges(usedJobIds, applied, machine, findBefore);
-    const isResent = proposals.map((proposal) => proposal.isResent);
-    this.approvals.checkRetries({ commands, isResent, applied }, findBefore);
     const appliedByTwin = twin.apply(slot, entry.map(decodeCommand));
     this.history.applied(applied, machine);
-    this.reservedKeys.check({ commands, isResent, applied }, commandEnds);
-    this.idempotencyKeys.check({ commands, isResent, applied }, commandEnds, levelBefore);
-    this.namedLimits.check({ commands, isResent, applied }, commandEnds);
-    this.writesModel.check({ commands, isResent, applied });
-    this.approvals.checkSignals({ commands, isResent, applied }, levelBefore);
-    this.check?.({
-      machine,
-      options,
-      commands,
-      isResent,
-      applied,
-      levelBefore,
-      usedJobIds,
-      handlerJobs,
-      leftKeyFree: this.reservedKeys.leftKeyFree,
-      findJob: (jobId) => this.findJob(jobId),
-      twin,
-      appliedByTwin,
-    });
-    if (this.check !== undefined) this.valueObjects.check(applied, machine);
-    this.usedDays.learn({ ...applied, envelopes: commands, view: machine });
-    const situations = handlerJobs.flatMap((change) => [...raceSituationsOf(change), ...prefetchSituationsOf(change)]);
-    for (const situation of situations) this.setup.onReached?.(situation);
+    if (this.checksReplicas) {
+      checkReplicas({ machine, applied, twin, appliedByTwin, findJob: (jobId) => this.findJob(jobId) });
+      this.valueObjects.check(applied, machine);
+    }
+    this.observe(commands, measured);
     this.setup.onApplied?.(commands, applied, this);
     return applied;
+  }
+
+  private observe(commands: readonly CommandEnvelope[], measured: MeasuredEntry): void {
+    const surroundings = { view: this.machine, nowMs: this.step.atMs, reigns: 0 };
+    const { handlerJobs } = this.observer.observe(commands, measured, surroundings);
+    const situations = handlerJobs.flatMap((change) => [...raceSituationsOf(change), ...prefetchSituationsOf(change)]);
+    for (const situation of situations) this.setup.onReached?.(situation);
   }
 }

@@ -1,7 +1,7 @@
 import { decodeStateRecord, encodeStateRecord } from '@synod/contracts';
 import { restoreJobsStateMachine } from '@synod/jobs';
 import type { AppliedEntry, JobsOptions, JobsStateMachine, JobsView, Omission } from '@synod/jobs';
-import { assertSame, withSortedRecalls } from '../checks/entry-checks.js';
+import { assertSame, withSortedRecalls } from '../checks/replicas.js';
 import type { Release } from '../release.js';
 import { jobsInState } from '../world.js';
 

@@ -1,5 +1,5 @@
 import type { JobRecord } from '@synod/jobs';
-import type { JobChange } from '../../checkers/handlers/job-changes.js';
+import type { JobChange } from '../../checkers/observed-entry.js';
 import { isPrefetched } from '../drawing/situation.js';
 
 /** What must become of prefetched workflow steps in a campaign. `after` is such a step at the end of a log entry. */

@@ -1,5 +1,5 @@
 import type { JobRecord, JournalEntry } from '@synod/jobs';
-import type { JobChange } from '../../checkers/handlers/job-changes.js';
+import type { JobChange } from '../../checkers/observed-entry.js';
 
 /** What a job with races must go through in a campaign. `decided` has the selects that the log entry has ended. */
 const SITUATIONS: Readonly<Record<string, (change: JobChange, decided: readonly JournalEntry[]) => boolean>> = {

@@ -1,7 +1,8 @@
 import { toRpcError } from '@synod/rpc';
 import type { RpcError } from '@synod/rpc';
 import { Violation } from '../../common/violation.js';
-import type { CountEvent, WorkloadClients } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { WorkloadClients } from '../workload.js';
 import { codecOf, encodeHead, WEBHOOK_CODEC } from './api.js';
 import type { AnyCodec, CallHead, Method, RequestOf, ResponseOf, WebhookPost } from './api.js';
 

@@ -2,7 +2,8 @@ import { COMMAND_TYPES } from '@synod/jobs';
 import type { Command, CommandType } from '@synod/jobs';
 import { DURABLE_MUST_REACH } from '../durable/must-reach.js';
 import { PIPELINES_MUST_REACH } from '../pipelines/must-reach.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 
 /** The commands that can't occur in this world, each with the reason. Every other command must be reached. */
 export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>> = {
@@ -65,11 +66,10 @@ export const MUST_REACH: Readonly<Record<string, string>> = {
 };
 
 /** Counts the commands of an entry that the state machine has accepted. */
-export function countCommands({ envelopes, replies, isNew }: LearnedEntry, event: CountEvent): void {
-  for (const [index, { body }] of envelopes.entries()) {
-    const reply = replies[index];
-    if (reply?.type === 'refused' && reply.refusal.code === 'backlogOverBudget') event('budgetExhausted');
-    if (reply?.type === 'refused' || !isNew[index]) continue;
+export function countCommands({ commands }: ObservedEntry, event: CountEvent): void {
+  for (const { body, reply } of commands) {
+    if (reply.type === 'refused' && reply.refusal.code === 'backlogOverBudget') event('budgetExhausted');
+    if (reply.type === 'refused') continue;
     event(`applied ${body.type}`);
     for (const [name, matches] of Object.entries(VARIANTS)) if (matches(body)) event(`applied ${name}`);
   }

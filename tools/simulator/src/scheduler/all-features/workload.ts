@@ -2,7 +2,9 @@ import { durableWorkload } from '../durable/durable-workload.js';
 import { PipelineChecks } from '../pipelines/pipeline-checks.js';
 import { policiesOf } from '../pipelines/pipelines.js';
 import type { SchedulerPlan } from '../plan.js';
-import type { CountEvent, Workload, WorkloadClients } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload, WorkloadClients } from '../workload.js';
 import { ApiClient } from './api-client.js';
 import { countCommands } from './coverage.js';
 import {
@@ -19,6 +21,7 @@ import { READ_ACTIONS } from './read-actions.js';
 import { RepairTeam } from './repair-actions.js';
 import type { Action, Scene } from './scene.js';
 import { SCHEDULE_ACTIONS } from './schedule-actions.js';
+import type { Models } from '../../checkers/all-checkers.js';
 
 /** A simulated user, who goes through a list of actions in random order, again and again. */
 interface User {
@@ -47,22 +50,19 @@ const USERS: readonly User[] = [
 const FORGOTTEN_MS = 5_000;
 
 /** Users and operators who use every feature at once, on the same few queues, schedules and jobs. */
-export function allFeaturesWorkload(plan: SchedulerPlan, event: CountEvent): Workload {
-  const createdJobIds: string[] = [];
+export function allFeaturesWorkload(plan: SchedulerPlan, models: Models, event: CountEvent): Workload {
   const policies = policiesOf(plan.seed);
-  const checks = new PipelineChecks(policies, event);
+  const checks = new PipelineChecks(policies, models, event);
   const durableJobs = durableWorkload(plan, event);
   let timeMs = 0;
   let numbers = 0;
+  const learn = (entry: ObservedEntry): void => {
+    timeMs = entry.timeMs;
+    countCommands(entry, event);
+  };
   return {
     durable: durableJobs.durable,
-    learn: (entry) => {
-      timeMs = entry.timeMs;
-      countCommands(entry, event);
-      checks.learn(entry);
-      durableJobs.learn(entry);
-      for (const it of entry.events) if (it.type === 'jobSubmitted') createdJobIds.push(it.jobId);
-    },
+    checkers: [checks, { learn }, ...durableJobs.checkers],
     processStarted: (process) => checks.processStarted(process),
     run: async (clients) => {
       const { random, wait, untilFinished } = clients;
@@ -78,7 +78,7 @@ export function allFeaturesWorkload(plan: SchedulerPlan, event: CountEvent): Wor
       };
       while (timeMs === 0) await wait(100);
       const team = new PipelineTeam(policies, checks.runs, timeMs);
-      const repairTeam = new RepairTeam(checks.usedDays.model.runs, timeMs);
+      const repairTeam = new RepairTeam(models.usedDays.model.runs, timeMs);
       const pipelineUsers: readonly User[] = [
         { actions: team.startingActions, meanPauseMs: 600 },
         { actions: team.interveningActions, meanPauseMs: 250 },
@@ -92,7 +92,7 @@ export function allFeaturesWorkload(plan: SchedulerPlan, event: CountEvent): Wor
       await Promise.all([Promise.all(users).then(() => cleanUpForGood(scene)), durableJobs.run(clients)]);
       await untilFinished(scene.jobIds);
       // The jobs that schedules, parents and failures have created must be found on every coordinator too.
-      await untilFinished(createdJobIds);
+      await untilFinished([...models.jobs.all.keys()]);
     },
   };
 }

@@ -21,6 +21,8 @@ import type { Streams } from '../cluster/streams.js';
 import { runSignalClients } from '../signals/signal-clients.js';
 import { runWorkflowClients } from '../workflows/workflow-clients.js';
 import type { Workload } from '../workload.js';
+import { expectThat } from '../../common/violation.js';
+import type { WireSubmitJobsResponse } from '@synod/wire';
 
 export interface ClientModules {
   /** Fails the run. Called when a client sees a broken guarantee. */
@@ -59,6 +61,7 @@ export class SchedulerClients {
   private submitted = 0;
   private submissions = 0;
   private stopped = false;
+  private readonly answersByKey = new Map<string, string>();
   private isWorkloadDone = false;
   private underWay = 0;
   private readonly schedules: ScheduleClients;
@@ -106,7 +109,7 @@ export class SchedulerClients {
         isStopped: () => this.stopped,
         call: (method, request) => this.call(method, METHODS[method] as Callable, request, true, DEADLINE_MS, REFUSALS),
         wait: (delayMs) => this.wait(delayMs),
-        stateOf: (jobId) => checker.jobs.get(jobId)?.state,
+        stateOf: (jobId) => checker.stateOf(jobId),
         hasSucceededItem: (jobId) => checker.workflows.hasSucceededItem(jobId),
       }),
     );
@@ -143,7 +146,7 @@ export class SchedulerClients {
   private async runWorkload(workload: Workload): Promise<void> {
     const { random, checker, streams, coordinators } = this.modules;
     const caller = { machine: MACHINE, process: this.process, streams };
-    const hasFinished = (jobId: string): boolean => FINAL_JOB_STATES.has(checker.jobs.get(jobId)?.state as JobState);
+    const hasFinished = (jobId: string): boolean => FINAL_JOB_STATES.has(checker.stateOf(jobId) as JobState);
     await workload.run({
       random: random.fork(),
       caller,
@@ -191,29 +194,36 @@ export class SchedulerClients {
     const answer = await ask();
     if (answer === undefined) return [];
     this.latencies.record(time.nowMs - sinceMs);
-    checker.submitted(key, answer.jobIds, answer.replayed);
+    this.checkAnswer(key, answer);
     for (const jobId of answer.jobIds) {
-      checker.expect(checker.jobs.has(jobId), 'what is acknowledged is applied', () => jobId);
+      expectThat(checker.jobs.all.has(jobId), 'what is acknowledged is applied', () => jobId);
       this.acknowledged.add(jobId);
     }
     if (key !== '' && random.chance(0.1)) {
       const again = await ask();
-      if (again !== undefined) checker.submitted(key, again.jobIds, again.replayed);
+      if (again !== undefined) this.checkAnswer(key, again);
     }
     return answer.jobIds;
+  }
+
+  private checkAnswer(key: string, { jobIds, replayed }: WireSubmitJobsResponse): void {
+    if (key === '') return;
+    const first = this.answersByKey.get(key) ?? jobIds.join();
+    expectThat(first === jobIds.join(), 'one submission for one key', () => `${key}: ${first} and ${jobIds.join()}`);
+    this.answersByKey.set(key, first);
+    if (replayed) this.modules.event('duplicateSubmissionReplayed');
   }
 
   /**
    * Checks that a read on any coordinator finds the job, at a revision no older than any read before (invariant P7).
    */
   private async read(jobId: string): Promise<void> {
-    const { checker } = this.modules;
     const atLeast = this.seenRevision.get(jobId) ?? 0;
     const answer = await this.call('getJob', METHODS.getJob, { jobId }, true);
     if (answer === undefined) return;
     this.reads += 1;
     const revision = Number(answer.job?.revision ?? 0);
-    checker.expect(revision >= atLeast, 'P7 reads are linearizable', () => `${jobId}: ${revision} after ${atLeast}`);
+    expectThat(revision >= atLeast, 'P7 reads are linearizable', () => `${jobId}: ${revision} after ${atLeast}`);
     this.seenRevision.set(jobId, Math.max(this.seenRevision.get(jobId) ?? 0, revision));
   }
 
@@ -234,7 +244,7 @@ export class SchedulerClients {
     deadlineMs = DEADLINE_MS,
     refusals: readonly string[] = [],
   ): Promise<Response | undefined> {
-    const { random, streams, coordinators, checker } = this.modules;
+    const { random, streams, coordinators } = this.modules;
     this.underWay += 1;
     try {
       for (let tries = random.integer(0, coordinators.length - 1); ; tries += 1) {
@@ -249,7 +259,7 @@ export class SchedulerClients {
           // the same time.
           const retryable = isTransient(failure) || failure.reason === 'FEATURE_LEVEL_TOO_LOW';
           const detail = (): string => `${method}: ${failure.status} ${failure.reason} ${failure.message}`;
-          checker.expect(retryable, 'no client is answered by anything but success or try again', detail);
+          expectThat(retryable, 'no client is answered by anything but success or try again', detail);
           this.retries += 1;
           if (!repeat && failure.reason !== 'NO_LEADER' && failure.reason !== 'OVERLOADED') return undefined;
         }
@@ -261,10 +271,11 @@ export class SchedulerClients {
   }
 
   private giveSignals(approvals: number): Promise<void> {
-    const { plan, random, checker } = this.modules;
+    const { plan, random, checker, event } = this.modules;
     return runSignalClients(approvals, plan.faultPhaseMs, {
       random: random.fork(),
       checker,
+      event,
       acknowledged: this.acknowledged,
       isStopped: () => this.stopped,
       call: (method, request, refusals) =>

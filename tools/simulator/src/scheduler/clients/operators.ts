@@ -1,8 +1,9 @@
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
-import type { KnownJob, SchedulerChecker } from '../checker.js';
+import type { SchedulerChecker } from '../checker.js';
 import { planQueues } from '../plan.js';
 import type { Operation, SchedulerPlan } from '../plan.js';
+import type { KnownJob } from '../../checkers/jobs/job-model.js';
 
 export interface OperatorModules {
   readonly plan: Pick<SchedulerPlan, 'queues' | 'operations' | 'meanOperationMs' | 'faultPhaseMs'>;
@@ -76,7 +77,7 @@ export class Operators {
         return jobId === undefined ? undefined : this.ask('retryJob', { jobId });
       }
       case 'changeJob': {
-        const jobId = this.pick(({ state }) => !FINAL_JOB_STATES.has(state as never));
+        const jobId = this.pick(({ state }) => !FINAL_JOB_STATES.has(state));
         if (jobId === undefined) return;
         const to = random.chance(0.5)
           ? { queue: random.pick(['default', queue]) }
@@ -88,7 +89,7 @@ export class Operators {
 
   /** Picks a random job that satisfies `isWanted`, or undefined if there is none. */
   private pick(isWanted: (job: KnownJob) => boolean): string | undefined {
-    const wanted = [...this.modules.checker.jobs.values()].filter(isWanted);
+    const wanted = [...this.modules.checker.jobs.all.values()].filter(isWanted);
     return wanted.length === 0 ? undefined : this.modules.random.pick(wanted).jobId;
   }
 

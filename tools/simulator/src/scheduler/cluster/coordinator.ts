@@ -31,7 +31,7 @@ import {
 } from '@synod/contracts';
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type {
-  AppliedEntry,
+  MeasuredEntry,
   CheckedJobsStateMachine,
   Command,
   CommandEnvelope,
@@ -58,6 +58,7 @@ import { SimulatedProcess } from './process.js';
 import type { MachineClock } from './process.js';
 import { SimulatedSnapshots } from './snapshots.js';
 import type { CallEnd, Streams } from './streams.js';
+import { measureEntries } from './measure-entries.js';
 
 /** Callbacks that tell the simulation what happens in its coordinators. */
 export interface CoordinatorObserver {
@@ -68,7 +69,7 @@ export interface CoordinatorObserver {
   created(kernel: CoordinatorKernel, process: SimulatedProcess): void;
   /** A coordinator process has started, with an empty state. */
   booted(node: SimulatedCoordinator): void;
-  applied(node: SimulatedCoordinator, applied: AppliedEntry, envelopes: readonly CommandEnvelope[]): void;
+  applied(node: SimulatedCoordinator, envelopes: readonly CommandEnvelope[], measured: MeasuredEntry): void;
   serving(node: SimulatedCoordinator, ballot: Ballot): void;
   readRefused(node: SimulatedCoordinator): void;
   /** Called when the coordinator has exited by itself. `expected` is true if it exited because a disk flush failed. */
@@ -310,8 +311,9 @@ export class SimulatedCoordinator {
       });
       return answer;
     };
+    const measurementOf = measureEntries(state.machine as CheckedJobsStateMachine);
     state.onApplied((applied, envelopes) => {
-      if (process.alive) observer.applied(this, applied, envelopes);
+      if (process.alive) observer.applied(this, envelopes, measurementOf(applied));
     });
     state.onReplaced((slot) => {
       if (process.alive) observer.restored(this, slot);

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { JobEvent } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import { Deadlines } from './deadlines.js';
 import { describe, recordedFor } from './journal-model.js';
 import type { DurableJob, Holder, JournalModel, RecordedWrite } from './journal-model.js';
@@ -32,7 +33,7 @@ export class CallChecker {
     return this.children.get(call)?.every(({ finalState }) => finalState !== undefined) ?? false;
   }
 
-  follow(job: DurableJob, event: JobEvent, { slot }: LearnedEntry): void {
+  follow(job: DurableJob, event: JobEvent, { slot }: ObservedEntry): void {
     if (event.type === 'jobSubmitted') this.addChild(job);
     if (event.type === 'cancelRequested' && this.cancellations.remove(job.jobId))
       this.count('childCancelledWithCaller');
@@ -46,7 +47,7 @@ export class CallChecker {
     }
   }
 
-  endEntry({ slot }: LearnedEntry): void {
+  endEntry({ slot }: ObservedEntry): void {
     this.cancellations.check(slot);
   }
 

@@ -1,7 +1,8 @@
 import type { JobEvent } from '@synod/jobs';
 import type { WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import { Violation } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import { CallChecker } from './call-checker.js';
 import type { DurableObserver } from './handler-machine.js';
 import { OLD_HANDLER_WORKER } from './handler-workers.js';
@@ -34,7 +35,7 @@ export class DurableChecks implements DurableObserver {
     this.waits = new WaitChecker(this.calls, count);
   }
 
-  learn(entry: LearnedEntry): void {
+  learn(entry: ObservedEntry): void {
     this.model.beginEntry(entry);
     this.waits.beginEntry(entry);
     for (const event of entry.events) {

@@ -1,7 +1,9 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import { SeededRandom } from '@synod/testkit';
 import { ApiClient } from '../all-features/api-client.js';
 import type { SchedulerPlan } from '../plan.js';
-import type { CountEvent, Workload } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload } from '../workload.js';
 import { Bookings } from './bookings/bookings.js';
 import { DurableChecks } from './durable-checks.js';
 import { JobOwner } from './job-owner.js';
@@ -17,17 +19,13 @@ const FORGOTTEN_MS = 5_000;
 export function durableWorkload(
   plan: SchedulerPlan,
   event: CountEvent,
-): Required<Pick<Workload, 'durable'>> & Workload {
+): Required<Pick<Workload, 'durable' | 'checkers'>> & Workload {
   const checks = new DurableChecks(event);
   const programs = [new Consumers(event), new Bookings(event)];
   let hasJournals = false;
   return {
     durable: { observer: checks, programs },
-    learn: (entry) => {
-      hasJournals ||= entry.envelopes.some(({ body }) => body.type === 'setFeatureLevel');
-      checks.learn(entry);
-      for (const program of programs) program.learn(entry);
-    },
+    checkers: [checks, ...programs, { learn: ({ view }) => (hasJournals = view.featureLevel >= MIN_SERVING_LEVEL) }],
     run: async (clients) => {
       const { wait, isStopped, untilFinished } = clients;
       const random = new SeededRandom(plan.seed ^ SALT);

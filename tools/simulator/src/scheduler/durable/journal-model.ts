@@ -1,12 +1,12 @@
 import { fencingTokenToString } from '@synod/contracts';
 import type { Command, JobEvent, JobState, JournalWrite } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import { decodeScript, SCRIPTED_HANDLER } from './scripts.js';
 import type { Script } from './scripts.js';
 
 const RULES = {
-  fenced: 'a journal write is accepted only under the current fencing token',
   heard: 'a valid journal write under the current fencing token is accepted',
   recorded: 'a handler gets no outcome that the journal lacks',
 } as const;
@@ -60,7 +60,7 @@ export function describe({ job, token }: Holder, name: string): string {
   return `${name} of ${job.jobId} (${job.script.mode}) with ${token}`;
 }
 
-/** Follows the journals of the scripted jobs through the commands and events of the log, and checks their fencing. */
+/** Follows the journals of the scripted jobs through the commands and events of the log, and checks that writes are heard. */
 export class JournalModel {
   readonly jobs = new Map<string, DurableJob>();
   private readonly holders = new Map<string, Holder>();
@@ -76,11 +76,9 @@ export class JournalModel {
   }
 
   /** Call this before following the entry's events. A worker can't write for an attempt that the same entry assigns. */
-  beginEntry(entry: LearnedEntry): void {
+  beginEntry(entry: ObservedEntry): void {
     this.retries.clear();
-    for (const [index, { body }] of entry.envelopes.entries()) {
-      const reply = entry.replies[index];
-      if (!entry.isNew[index] || reply === undefined || reply.type === 'refused') continue;
+    for (const { body, reply } of entry.accepted) {
       if (body.type === 'retryJob') this.retries.set(body.jobId, body);
       if (body.type !== 'writeJournal' || reply.type !== 'journalWritten') continue;
       for (const [at, write] of body.writes.entries()) this.learnWrite(write, reply.results[at], entry);
@@ -90,7 +88,7 @@ export class JournalModel {
   private learnWrite(
     write: JournalWrite,
     result: { readonly outcome: string } | undefined,
-    { earliestMs, timeMs, events }: LearnedEntry,
+    { earliestMs, timeMs, events }: ObservedEntry,
   ): void {
     if (!this.jobs.has(write.jobId)) return;
     const holder = this.holder(fencingTokenToString(write.fencingToken));
@@ -104,7 +102,6 @@ export class JournalModel {
       if (job.active !== undefined && !isCurrent) this.count('staleWriteBesideNewHolder');
       return;
     }
-    if (!isCurrent) throw new Violation(RULES.fenced, detail);
     if (result?.outcome === 'noRoom') return;
     if (result?.outcome !== 'accepted') throw new Violation(RULES.heard, detail);
     if (written.kind === 'caught') return this.count('goingOnRecorded');
@@ -117,7 +114,7 @@ export class JournalModel {
   }
 
   /** Returns the scripted job that the event is about, if any. */
-  follow(event: JobEvent, { specOf }: LearnedEntry): DurableJob | undefined {
+  follow(event: JobEvent, { specOf }: ObservedEntry): DurableJob | undefined {
     if (!('jobId' in event)) return undefined;
     if (event.type === 'jobSubmitted') {
       const { task } = specOf(event.jobId);

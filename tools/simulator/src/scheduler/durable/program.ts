@@ -1,7 +1,8 @@
 import type { DurableMethods, HandlerContext, LoopMethods, RaceMethods, StateMethods } from '@synod/client';
 import type { SeededRandom } from '@synod/testkit';
 import type { ApiClient } from '../all-features/api-client.js';
-import type { LearnedEntry, WorkloadClients } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { WorkloadClients } from '../workload.js';
 
 export type DurableContext = HandlerContext & DurableMethods & LoopMethods & RaceMethods & StateMethods;
 
@@ -24,7 +25,7 @@ export interface Program {
   readonly isOfferedByAllWorkers: boolean;
   handle(context: DurableContext, host: ProgramHost): Promise<object | void>;
   /** Checks a log entry. Called once for each entry, in order. */
-  learn(entry: LearnedEntry): void;
+  learn(entry: ObservedEntry): void;
   /** Runs the users until the faults have ended. */
   use(users: ProgramUsers): Promise<void>;
   /** Waits for all of the program's jobs, and checks their outcomes. Called once no request is under way. */

@@ -1,6 +1,8 @@
+import { MIN_SERVING_LEVEL } from '@synod/jobs';
 import { SeededRandom } from '@synod/testkit';
 import { ApiClient } from '../all-features/api-client.js';
-import type { CountEvent, Workload } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload } from '../workload.js';
 import type { Program } from './program.js';
 
 const POLL_MS = 200;
@@ -18,10 +20,7 @@ export function programsWorkload(
   let hasFeatureLevel = false;
   return {
     durable: { observer: { answered: ignore, stepStarted: ignore, ended: ignore }, programs, listsStoppedHandlers },
-    learn: (entry) => {
-      hasFeatureLevel ||= entry.envelopes.some(({ body }) => body.type === 'setFeatureLevel');
-      for (const program of programs) program.learn(entry);
-    },
+    checkers: [...programs, { learn: ({ view }) => (hasFeatureLevel = view.featureLevel >= MIN_SERVING_LEVEL) }],
     run: async (clients) => {
       const { wait, isStopped, untilFinished } = clients;
       const random = new SeededRandom(seed).fork();

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import { Violation } from '../../common/violation.js';
-import type { CountEvent } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
 import { describe, keyScope, recordedFor } from './journal-model.js';
 import type { Holder, JournalModel } from './journal-model.js';
 import type { Outcome } from './scripted-handler.js';

@@ -1,6 +1,7 @@
 import type { JobEvent } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import type { CallChecker } from './call-checker.js';
 import { Deadlines } from './deadlines.js';
 import { describe, recordedFor } from './journal-model.js';
@@ -44,12 +45,10 @@ export class WaitChecker {
     private readonly count: CountEvent,
   ) {}
 
-  beginEntry({ envelopes, replies, isNew, timeMs }: LearnedEntry): void {
+  beginEntry({ accepted, timeMs }: ObservedEntry): void {
     this.timeMs = timeMs;
     const suspendedIds = new Set([...this.suspensions.keys()].map(({ jobId }) => jobId));
-    for (const [index, { body }] of envelopes.entries()) {
-      const reply = replies[index];
-      if (!isNew[index] || reply === undefined || reply.type === 'refused') continue;
+    for (const { body, reply } of accepted) {
       if (body.type === 'retryJob' && suspendedIds.has(body.jobId)) this.rescheduled.add(body.jobId);
       if (body.type === 'changeJob' && body.delayMs !== undefined) this.rescheduled.add(body.jobId);
       if (body.type !== 'signalHandler' || reply.type !== 'jobSignalled') continue;
@@ -81,7 +80,7 @@ export class WaitChecker {
     }
   }
 
-  endEntry({ slot }: LearnedEntry): void {
+  endEntry({ slot }: ObservedEntry): void {
     for (const [{ jobId }, { wait, untilMs }] of this.suspensions) {
       const { kind } = wait.written;
       const hasCome = kind === 'signal' ? this.signalled.has(jobId) : kind === 'call' && this.calls.isOver(wait);

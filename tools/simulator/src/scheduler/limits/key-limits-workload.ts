@@ -2,12 +2,8 @@ import type { JobSpec, RateLimit, RetryPolicy } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import { throttledRequest } from '../workers/requests.js';
 import { PLAIN } from '../workflows/workflow-shapes.js';
-import type { CountEvent, Workload, WorkloadClients } from '../workload.js';
-import { CapChecker } from '../../checkers/limits/caps.js';
+import type { Workload, WorkloadClients } from '../workload.js';
 import { command } from '../clients/command.js';
-import { KeyRateChecker } from '../sharing/key-rate-checker.js';
-import { SnoozeChecker } from '../sharing/snooze-checker.js';
-import { UniqueChecker } from '../../checkers/keys/unique-jobs.js';
 
 /** A key's burst takes longer to come back than a leader lasts, so a new leader must know what the key has used. */
 const RATE: RateLimit = { tokens: 2, perMs: 3_000, burst: 3 };
@@ -23,17 +19,8 @@ const RETRY: RetryPolicy = {
 };
 
 /** Submits more jobs than the rates, the cap and the unique keys of a few queues let through. */
-export function keyLimitsWorkload(event: CountEvent): Workload {
-  const checkers = [
-    new KeyRateChecker('rated', RATE, event),
-    new CapChecker('rated', MAX_UNFINISHED, event),
-    new UniqueChecker(event),
-    new SnoozeChecker(event),
-  ];
+export function keyLimitsWorkload(): Workload {
   return {
-    learn: (entry) => {
-      for (const checker of checkers) checker.learn(entry);
-    },
     run: async (clients) => {
       const { call, random } = clients;
       const settings = {

@@ -1,12 +1,17 @@
 import type { RateLimit } from '@synod/jobs';
 import { command } from '../clients/command.js';
-import type { CountEvent, LearnedEntry, Workload, WorkloadClients } from '../workload.js';
-import { KeyChecker } from '../key-settings/key-checker.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload, WorkloadClients } from '../workload.js';
+import type { Models } from '../../checkers/all-checkers.js';
+import type { LogChecker } from '../../checkers/log-checker.js';
+import { expectThat } from '../../common/violation.js';
+import { MIN_CAPACITY, WaitChecker } from './wait-checker.js';
+import type { KnownJob } from '../../checkers/jobs/job-model.js';
+import { allowanceIn, queueLimit } from '../../checkers/limits/limit-rules.js';
 
 const queue = 'customers';
 const KEYS = ['customer-1', 'customer-2', 'customer-3', 'customer-4'];
-/** No worker has a lower capacity, so a worker has room whenever the queue has. */
-const MAX_RUNNING = 6;
 /** A key with this many ready jobs gets no more. */
 const MAX_READY = 6;
 const RATES: readonly (RateLimit | undefined)[] = [
@@ -15,28 +20,18 @@ const RATES: readonly (RateLimit | undefined)[] = [
   { tokens: 1, perMs: 1_500, burst: 2 },
   { tokens: 3, perMs: 1_000, burst: 1 },
 ];
-/** The time after the last fault in which a leader is elected, and the workers reconnect. */
-const RECOVERY_MS = 10_000;
-const CALM_MS = 15_000;
 
 /** Keeps a few keys busy, and changes their limits and pauses at random: first under faults, and then without. */
 export class KeySettingsWorkload implements Workload {
-  private readonly checkers: readonly KeyChecker[];
-  private phase: 'faults' | 'calm' | 'over' = 'faults';
-  private calmSinceMs: number | undefined;
+  readonly checkers: readonly LogChecker[];
+  private readonly waits: WaitChecker;
 
-  constructor(event: CountEvent) {
-    this.checkers = KEYS.map((limitKey) => new KeyChecker(queue, limitKey, event));
-  }
-
-  learn(entry: LearnedEntry): void {
-    if (this.phase !== 'faults') {
-      this.calmSinceMs ??= entry.timeMs;
-      for (const checker of this.checkers) checker.checkWait(entry.timeMs, this.calmSinceMs);
-    }
-    for (const checker of this.checkers) checker.learn(entry);
-    const running = this.checkers.reduce((sum, { model }) => sum + model.running.size, 0);
-    for (const checker of this.checkers) checker.checkRoom(entry, running < MAX_RUNNING);
+  constructor(
+    private readonly models: Models,
+    event: CountEvent,
+  ) {
+    this.waits = new WaitChecker(models, event);
+    this.checkers = [this.waits, { learn: (entry) => this.checkOffers(entry) }];
   }
 
   async run(clients: WorkloadClients): Promise<void> {
@@ -46,25 +41,35 @@ export class KeySettingsWorkload implements Workload {
       this.keepSubmitting(clients),
       this.keepChanging(clients, () => setQueue(clients, isFair), 8_000),
       ...KEYS.map((limitKey) => this.keepChanging(clients, () => changeKey(clients, limitKey), 3_000)),
-      this.followPhases(clients),
+      this.waits.followPhases(clients),
     ]);
     for (const limitKey of KEYS) await clients.call('resetQueueKey', { queue, limitKey });
     await clients.untilFinished(jobIds);
   }
 
-  private async followPhases({ wait, isStopped }: WorkloadClients): Promise<void> {
-    while (!isStopped()) await wait(100);
-    await wait(RECOVERY_MS);
-    this.phase = 'calm';
-    await wait(CALM_MS);
-    this.phase = 'over';
+  /** Even while faults strike, the planner must see a job of each key that has room. */
+  private checkOffers({ view, timeMs }: ObservedEntry): void {
+    // A pause ends, and a token arrives, only when the leader has fired the timer.
+    if ((view.nextDueMs ?? Infinity) <= timeMs) return;
+    const offered = [...view.readyClasses()].flatMap((readyClass) => [...readyClass.jobs()]);
+    for (const limitKey of KEYS) {
+      const ready = this.readyOf(limitKey);
+      const allowance = allowanceIn(this.models.limits.limits, queueLimit(queue), limitKey);
+      if (ready.length === 0 || allowance === undefined || this.waits.roomAtMs(allowance) > timeMs) continue;
+      const isOffered = ready.some((job) => offered.some(({ jobId }) => jobId === job.jobId));
+      expectThat(isOffered, 'a key with room is offered to the planner', limitKey);
+    }
+  }
+
+  private readyOf(limitKey: string): KnownJob[] {
+    return this.waits.ready.filter(({ spec }) => spec?.limitKey === limitKey);
   }
 
   private async keepSubmitting({ submit, wait, random }: WorkloadClients): Promise<string[]> {
     const jobIds: string[] = [];
-    while (this.phase !== 'over') {
-      const { limitKey, ready } = random.pick(this.checkers).model;
-      if (ready.size < MAX_READY) {
+    while (this.waits.phase !== 'over') {
+      const limitKey = random.pick(KEYS);
+      if (this.readyOf(limitKey).length < MAX_READY) {
         const create = () => command(queue, random.integer(20, 1_500), { limitKey });
         const answer = await submit(Array.from({ length: random.integer(1, 5) }, create));
         jobIds.push(...(answer?.jobIds ?? []));
@@ -79,7 +84,7 @@ export class KeySettingsWorkload implements Workload {
     change: () => Promise<unknown>,
     maxGapMs: number,
   ): Promise<void> {
-    while (this.phase !== 'over') {
+    while (this.waits.phase !== 'over') {
       await clients.wait(clients.random.between(0, maxGapMs));
       await change();
     }
@@ -88,7 +93,7 @@ export class KeySettingsWorkload implements Workload {
 
 function setQueue({ call, random }: WorkloadClients, fair: boolean): Promise<unknown> {
   const limitsOfKeys = { maxRunningPerKey: random.pick([2, 3]), ratePerKey: random.pick(RATES) };
-  return call('setQueue', { queue, settings: { fair, maxRunning: MAX_RUNNING, ...limitsOfKeys } });
+  return call('setQueue', { queue, settings: { fair, maxRunning: MIN_CAPACITY, ...limitsOfKeys } });
 }
 
 function changeKey({ call, random }: WorkloadClients, limitKey: string): Promise<unknown> {

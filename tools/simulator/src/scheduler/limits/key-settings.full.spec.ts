@@ -1,6 +1,6 @@
 import { simulateUntilAllIsReached } from '../../common/reach.spec-support.js';
-import { keySettingsWorld } from './key-settings-world.js';
+import { presetWorld } from '../presets.js';
 
 it('keys keep to their own limits and pauses, and are served when they have room, while leaders change', async () => {
-  await simulateUntilAllIsReached(keySettingsWorld(), [1, 2, 3, 4, 5, 6, 7, 8]);
+  await simulateUntilAllIsReached(presetWorld('key-settings'), [1, 2, 3, 4, 5, 6, 7, 8]);
 });

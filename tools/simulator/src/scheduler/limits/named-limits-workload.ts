@@ -1,11 +1,13 @@
 import type { RateLimit } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireJobSpecInput } from '@synod/wire';
-import { LimitChecker } from '../../checkers/limits/limit-checker.js';
 import { ApiClient } from '../all-features/api-client.js';
 import { commandLine } from '../workers/process-table.js';
-import type { CountEvent, LearnedEntry, Workload, WorkloadClients } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload, WorkloadClients } from '../workload.js';
 import { WaitChecker, WORKERLESS_QUEUE } from './wait-checker.js';
+import type { Models } from '../../checkers/all-checkers.js';
+import type { LogChecker } from '../../checkers/log-checker.js';
 
 const SERVED_QUEUES = ['mail', 'reports', 'webhooks'];
 const QUEUES = [...SERVED_QUEUES, WORKERLESS_QUEUE];
@@ -21,9 +23,6 @@ const RATES: readonly (RateLimit | undefined)[] = [
   { tokens: 3, perMs: 1_000, burst: 1 },
 ];
 const PAUSES_MS = [0, 300, 1_500, 3_000];
-/** The time after the last fault in which a leader is elected, and the workers reconnect. */
-const RECOVERY_MS = 10_000;
-const CALM_MS = 15_000;
 
 interface Scene extends WorkloadClients {
   readonly api: ApiClient;
@@ -31,30 +30,21 @@ interface Scene extends WorkloadClients {
 
 /** Keeps a few queues busy, and changes their named limits and pauses at random: first under faults, and then without. */
 export class NamedLimitsWorkload implements Workload {
-  private readonly specs = new Map<string, { readonly queue: string; readonly limitKey?: string }>();
-  private readonly limits: LimitChecker;
+  readonly checkers: readonly LogChecker[];
   private readonly waits: WaitChecker;
-  private phase: 'faults' | 'calm' | 'over' = 'faults';
-  private calmSinceMs: number | undefined;
 
-  constructor(private readonly event: CountEvent) {
-    this.limits = new LimitChecker((jobId) => this.specs.get(jobId)?.limitKey, event);
-    this.waits = new WaitChecker(this.limits, event);
-  }
-
-  learn(entry: LearnedEntry): void {
-    for (const event of entry.events) {
-      if (event.type === 'jobSubmitted') this.specs.set(event.jobId, entry.specOf(event.jobId));
-    }
-    if (this.phase !== 'faults') this.waits.checkWaits(entry.timeMs, (this.calmSinceMs ??= entry.timeMs));
-    this.limits.learn(entry);
-    this.waits.learn(entry);
+  constructor(
+    private readonly models: Models,
+    private readonly event: CountEvent,
+  ) {
+    this.waits = new WaitChecker(models, event);
+    this.checkers = [this.waits];
   }
 
   async run(clients: WorkloadClients): Promise<void> {
     const scene = { ...clients, api: new ApiClient(clients, this.event) };
     await Promise.all([
-      this.followPhases(scene),
+      this.waits.followPhases(scene),
       this.repeat(scene, 400, () => this.submit(scene)),
       this.repeat(scene, 2_000, () => changeQueue(scene)),
       ...LIMITS.map((name) => this.repeat(scene, 3_000, () => changeLimit(scene, name))),
@@ -63,16 +53,8 @@ export class NamedLimitsWorkload implements Workload {
     await this.drain(scene);
   }
 
-  private async followPhases({ wait, isStopped }: Scene): Promise<void> {
-    while (!isStopped()) await wait(100);
-    await wait(RECOVERY_MS);
-    this.phase = 'calm';
-    await wait(CALM_MS);
-    this.phase = 'over';
-  }
-
   private async repeat({ wait, random }: Scene, maxGapMs: number, act: () => Promise<unknown>): Promise<void> {
-    while (this.phase !== 'over') {
+    while (this.waits.phase !== 'over') {
       await act();
       await wait(random.between(0, maxGapMs));
     }
@@ -80,7 +62,7 @@ export class NamedLimitsWorkload implements Workload {
 
   private async submit({ api, random }: Scene): Promise<void> {
     const queue = random.pick(QUEUES);
-    if ([...this.waits.ready.values()].filter((job) => job.queue === queue).length >= MAX_READY) return;
+    if (this.waits.ready.filter((job) => job.queue === queue).length >= MAX_READY) return;
     const specs = Array.from({ length: random.pick([1, 1, 4]) }, () => someJob(random, queue));
     await api.call('SubmitJobs', { specs });
   }
@@ -92,8 +74,9 @@ export class NamedLimitsWorkload implements Workload {
       await api.call('ResumeLimit', { name });
       for (const limitKey of KEYS) await api.call('ResumeLimitKey', { name, limitKey });
     }
-    await untilFinished([...this.specs].flatMap(([jobId, { queue }]) => (queue === WORKERLESS_QUEUE ? [] : jobId)));
-    for (const jobId of [...this.waits.ready.keys()]) await api.call('CancelJob', { jobId });
+    const jobs = [...this.models.jobs.all.values()];
+    await untilFinished(jobs.flatMap(({ jobId, queue }) => (queue === WORKERLESS_QUEUE ? [] : jobId)));
+    for (const { jobId } of this.waits.ready) await api.call('CancelJob', { jobId });
   }
 }
 

@@ -1,7 +1,7 @@
-import { parametersWorld } from './parameters-world.js';
+import { presetWorld } from '../presets.js';
 
 it('every attempt gets the values and the date of its run, under several leaders', async () => {
-  const world = parametersWorld();
+  const world = presetWorld('parameters');
   const { failure, leaderChanges, events } = await world.simulate(world.plan(1));
   expect(failure).toBeUndefined();
   expect(leaderChanges).toBeGreaterThanOrEqual(3);

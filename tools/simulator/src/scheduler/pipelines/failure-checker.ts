@@ -3,7 +3,8 @@ import { fencingTokenToString } from '@synod/contracts';
 import type { JobEvent } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
 import type { JobProcess } from '../workers/process-table.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import type { ChildJob, PipelineRun, PipelineRuns } from './pipeline-runs.js';
 
 const RULES = {
@@ -37,8 +38,8 @@ export class FailureChecker {
     private readonly mayBeHeldBack: (runId: string) => boolean,
   ) {}
 
-  beginEntry({ envelopes }: LearnedEntry): void {
-    for (const { body } of envelopes) {
+  beginEntry({ commands }: ObservedEntry): void {
+    for (const { body } of commands) {
       if (body.type === 'cancelJob' && body.part !== undefined) this.interrupted.add(body.jobId);
     }
     for (const { jobId, state } of this.model.runs.values()) {

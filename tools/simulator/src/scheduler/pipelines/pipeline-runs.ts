@@ -1,5 +1,5 @@
 import type { JobEvent, JobState, Step } from '@synod/jobs';
-import type { LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
 import { DEFAULT_REGION } from './pipelines.js';
 import type { Policies } from './pipelines.js';
 
@@ -44,7 +44,7 @@ export class PipelineRuns {
 
   constructor(private readonly policies: Policies) {}
 
-  follow(event: JobEvent, specOf: LearnedEntry['specOf']): void {
+  follow(event: JobEvent, specOf: ObservedEntry['specOf']): void {
     if (!('jobId' in event)) return;
     if (event.type === 'jobSubmitted')
       return event.part === undefined ? this.addRun(event, specOf) : this.addChild(event);
@@ -64,7 +64,10 @@ export class PipelineRuns {
     }
   }
 
-  private addRun({ jobId, firing }: Extract<JobEvent, { type: 'jobSubmitted' }>, specOf: LearnedEntry['specOf']): void {
+  private addRun(
+    { jobId, firing }: Extract<JobEvent, { type: 'jobSubmitted' }>,
+    specOf: ObservedEntry['specOf'],
+  ): void {
     if (firing?.date === undefined || !this.policies.has(firing.scheduleId)) return;
     const { task, inputs } = specOf(jobId);
     this.runs.set(jobId, {

@@ -2,8 +2,10 @@ import type { JobEvent, JobState } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
 import { Overdue } from '../../checkers/overdue.js';
 import type { TurnChecker } from '../../checkers/schedules/turns.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import type { ChildJob, PipelineRun, PipelineRuns } from './pipeline-runs.js';
+import { isAcceptedSignal } from '../../checkers/observed-entry.js';
 
 const DAY_MS = 86_400_000;
 
@@ -43,17 +45,15 @@ export class RunWaitChecker {
     private readonly count: CountEvent,
   ) {}
 
-  beginEntry({ envelopes, isNew, replies }: LearnedEntry): void {
+  beginEntry({ accepted }: ObservedEntry): void {
     this.newSignals = new Map();
-    for (const [index, { body }] of envelopes.entries()) {
-      const reply = replies[index];
-      if (!isNew[index] || body.type !== 'signalJob' || reply?.type !== 'jobSignalled') continue;
-      if (reply.outcome !== 'delivered' && reply.outcome !== 'kept') continue;
+    for (const { body, reply } of accepted) {
+      if (body.type !== 'signalJob' || !isAcceptedSignal(reply)) continue;
       this.newSignals.set(`${body.jobId} ${body.part}`, body.rejected ? 'rejected' : 'approved');
     }
   }
 
-  follow(event: JobEvent, entry: LearnedEntry): void {
+  follow(event: JobEvent, entry: ObservedEntry): void {
     if (event.type === 'jobSubmitted') this.begin(event.jobId, entry);
     if (event.type !== 'jobFinished') return;
     const run = this.model.runs.get(event.jobId);
@@ -62,7 +62,7 @@ export class RunWaitChecker {
     if (wait !== undefined) this.checkEnd(wait, event.state, entry);
   }
 
-  endEntry({ timeMs }: LearnedEntry): void {
+  endEntry({ timeMs }: ObservedEntry): void {
     for (const [key, signal] of this.newSignals) {
       const [runId = '', index] = key.split(' ');
       const run = this.model.runs.get(runId);
@@ -87,7 +87,7 @@ export class RunWaitChecker {
     this.stuck.check(timeMs, due);
   }
 
-  private begin(jobId: string, { earliestMs, reigns }: LearnedEntry): void {
+  private begin(jobId: string, { earliestMs, reigns }: ObservedEntry): void {
     const job = this.model.children.get(jobId);
     const task = job?.step.job.task;
     if (job === undefined || task?.kind !== 'wait' || task.schedule === undefined) return;
@@ -104,7 +104,7 @@ export class RunWaitChecker {
     else if (run.state !== 'cancelled' || run.hasBegunWork) this.successes.delete(day);
   }
 
-  private checkEnd(wait: Wait, state: JobState, { timeMs, reigns }: LearnedEntry): void {
+  private checkEnd(wait: Wait, state: JobState, { timeMs, reigns }: ObservedEntry): void {
     const { job, schedule, date } = wait;
     this.waits.delete(job.jobId);
     const signal = this.takeSignal(job);

@@ -1,7 +1,8 @@
 import { RequestRefusedError } from '@synod/contracts';
 import type { AppliedEntry, Command, CommandEnvelope, CommandReply, JobsView } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
-import type { CountEvent, WatchedCoordinator } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { WatchedCoordinator } from '../workload.js';
 import { CLEAN_UP_STEP } from './backlog.js';
 import { IDLE_QUEUE } from './prefetch-users.js';
 import { lessUrgentThan, recallableBefore } from './recallable.js';

@@ -2,7 +2,9 @@ import type { JobsView } from '@synod/jobs';
 import type { WireJobSpecInput } from '@synod/wire';
 import type { Injection } from '../../common/world.js';
 import { ApiClient } from '../all-features/api-client.js';
-import type { CountEvent, LearnedEntry, WorkloadClients } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { WorkloadClients } from '../workload.js';
 import { batch, BATCH_SIZE, command, KEYS, QUEUE, URGENT_QUEUE, urgentCommand } from './backlog.js';
 import { recallableAttempts } from './recallable.js';
 import type { Recallable } from './recallable.js';
@@ -90,7 +92,7 @@ export class PrefetchUsers {
     private readonly event: CountEvent,
   ) {}
 
-  learn({ view, events, nowMs }: LearnedEntry): void {
+  learn({ view, events, nowMs }: ObservedEntry): void {
     this.nowMs = nowMs;
     this.view = view;
     for (const event of events) if (event.type === 'jobSubmitted') this.jobIds.push(event.jobId);

@@ -1,6 +1,6 @@
 import { simulateUntilAllIsReached } from '../../common/reach.spec-support.js';
-import { prefetchWorld } from './prefetch-world.js';
+import { presetWorld } from '../presets.js';
 
 it('a prefetched job behaves as a waiting one, under changes of leader and with silent and lost workers', async () => {
-  await simulateUntilAllIsReached(prefetchWorld(), [4, 3, 1, 6, 5, 2]);
+  await simulateUntilAllIsReached(presetWorld('prefetch'), [4, 3, 1, 6, 5, 2]);
 });

@@ -1,6 +1,7 @@
 import { fencingTokenToString } from '@synod/contracts';
 import { supportsFeature } from '@synod/jobs';
 import type { AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
+import { parentsOf } from '../../checkers/placement/prefetched-steps.js';
 
 /** An attempt that was prefetched by a worker with the feature `recalls`. */
 export interface Recallable {
@@ -23,12 +24,6 @@ export function recallableAttempts(view: JobsView): Recallable[] {
         return { token: fencingTokenToString(fencingToken), workerId, job, parents: parentsOf(job, view) };
       }),
   );
-}
-
-/** Returns the workflows and arrays above an unfinished job, with the outermost one last. */
-export function parentsOf({ part }: JobRecord, view: JobsView): JobRecord[] {
-  const parent = part && view.job(part.parent);
-  return parent === undefined ? [] : [parent, ...parentsOf(parent, view)];
 }
 
 /** Returns the recallable attempts that were assigned before this log entry, and so before each of its commands. */

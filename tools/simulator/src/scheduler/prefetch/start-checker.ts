@@ -1,7 +1,8 @@
 import { fencingTokenToString } from '@synod/contracts';
 import { Violation } from '../../common/violation.js';
 import type { JobProcess } from '../workers/process-table.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import { lessUrgentThan, recallableBefore } from './recallable.js';
 import type { Recallable } from './recallable.js';
 
@@ -27,9 +28,8 @@ export class StartChecker {
     if (job.part?.step !== undefined) this.event(`step ${reason}`);
   }
 
-  learn(entry: LearnedEntry): void {
+  learn(entry: ObservedEntry): void {
     const { view, events, specOf } = entry;
-    if (view === undefined) return;
     for (const event of events) {
       if (event.type === 'attemptFinished' && event.end.outcome === 'lost') {
         this.lost.add(fencingTokenToString(event.fencingToken));

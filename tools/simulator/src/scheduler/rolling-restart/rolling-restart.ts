@@ -1,10 +1,12 @@
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { RunReport, World } from '../../common/world.js';
-import type { KnownJob } from '../checker.js';
 import { planScheduler } from '../plan.js';
 import type { SchedulerPlan } from '../plan.js';
 import { SchedulerRun } from '../run.js';
 import { schedulerWorld } from '../world.js';
+import type { JobProcess } from '../workers/process-table.js';
+import type { KnownJob } from '../../checkers/jobs/job-model.js';
+import type { JobSpec } from '@synod/jobs';
 
 export const ROLLING_RESTART_WORLD = 'rolling-restart';
 
@@ -119,23 +121,33 @@ function widened(queues: SchedulerPlan['queues'], factor: number): SchedulerPlan
   );
 }
 
+/** A job with the processes that it has had. */
+interface EndedJob extends KnownJob {
+  readonly spec: JobSpec;
+  readonly processes: readonly JobProcess[];
+}
+
 /** The minimum number of jobs per worker. A run with fewer jobs had too little load to test the restarts. */
 const LEAST_JOBS_PER_WORKER = 5;
 
 function brokenPromise({ plan, checker }: SchedulerRun, { events, simulatedMs }: RunReport): RunReport['failure'] {
-  const jobs = [...checker.jobs.values()];
+  const jobs = [...checker.jobs.all.values()].map((job) => ({
+    ...job,
+    spec: checker.jobs.specOf(job.jobId),
+    processes: checker.processes.of(job.jobId),
+  }));
   const workers = plan.workers.length;
   const { agentRestartedInOrder = 0, declaredLost = 0, leaseLapsed = 0, orphanKilled = 0 } = events;
   const { agentAdoptedAttempts = 0, jobRunAgainAfterLoss = 0 } = events;
   const style = styleOf(plan.seed);
-  const violation = (invariant: string, found: readonly (KnownJob | string)[]): RunReport['failure'] => ({
+  const violation = (invariant: string, found: readonly (EndedJob | string)[]): RunReport['failure'] => ({
     invariant,
     atMs: simulatedMs,
     detail: `${found.length} of ${jobs.length}: ${found.slice(0, 5).map(describe).join(', ')}`,
   });
   if (agentRestartedInOrder !== workers) return violation('every agent is restarted', [String(agentRestartedInOrder)]);
   if (jobs.length < workers * LEAST_JOBS_PER_WORKER) return violation('there is load all the time', jobs);
-  const open = jobs.filter(({ state }) => !FINAL_JOB_STATES.has(state as never));
+  const open = jobs.filter(({ state }) => !FINAL_JOB_STATES.has(state));
   if (open.length > 0) return violation('every job ends', open);
   if (declaredLost + leaseLapsed + orphanKilled > 0) {
     return violation('nobody waits for a lease', [`${declaredLost} ${leaseLapsed} ${orphanKilled}`]);
@@ -152,11 +164,11 @@ function brokenPromise({ plan, checker }: SchedulerRun, { events, simulatedMs }:
   return undefined;
 }
 
-function endedBadly({ spec, processes }: KnownJob): boolean {
+function endedBadly({ spec, processes }: EndedJob): boolean {
   return spec.startToCloseTimeoutMs > 0 || processes.some(({ end }) => end !== undefined && (end.code ?? 0) !== 0);
 }
 
-function mayRunOnce({ spec }: KnownJob): boolean {
+function mayRunOnce({ spec }: EndedJob): boolean {
   return spec.mode === 'atMostOnce';
 }
 
@@ -164,11 +176,11 @@ function mayRunOnce({ spec }: KnownJob): boolean {
  * True if the job was started more than once without a valid reason. The only valid reason for another start is that
  * the job's previous process exited with a non-zero code.
  */
-function wasStartedUnasked({ processes }: KnownJob): boolean {
+function wasStartedUnasked({ processes }: EndedJob): boolean {
   return processes.slice(0, -1).some(({ end }) => end === undefined || end.code === 0 || end.code === null);
 }
 
-function describe(found: KnownJob | string): string {
+function describe(found: EndedJob | string): string {
   if (typeof found === 'string') return found;
   const { jobId, spec, state, lostAttempts, processes } = found;
   const ends = processes.map(({ workerId, end }) => `${workerId} ${end?.code ?? end?.signal ?? 'runs'}`);

@@ -1,14 +1,10 @@
 import type { JobSpec } from '@synod/jobs';
-import { RETRY_AFTER_MS, throttledRequest } from '../workers/requests.js';
-import type { LearnedEntry, Workload } from '../workload.js';
-import { CapChecker } from '../../checkers/limits/caps.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
 import { command } from '../clients/command.js';
-import { KeyRateChecker } from './key-rate-checker.js';
 import { BACKLOG_KEY, NewcomerChecker } from './newcomer-checker.js';
-import { SnoozeChecker } from './snooze-checker.js';
 import { StarvationChecker } from './starvation-checker.js';
-import { UniqueChecker } from '../../checkers/keys/unique-jobs.js';
 import { WeightChecker } from './weight-checker.js';
+import type { LogChecker } from '../../checkers/log-checker.js';
 
 const ignore = (): void => undefined;
 
@@ -17,17 +13,13 @@ class Log {
   timeMs = 0;
   private readonly specs = new Map<string, JobSpec>();
 
-  constructor(private readonly checker: Pick<Workload, 'learn'>) {}
+  constructor(private readonly checker: Required<Pick<LogChecker, 'learn'>>) {}
 
   submit(queue: string, options: Partial<JobSpec> = {}): string {
     const jobId = `j${this.specs.size}`;
     const spec = command(queue, 1, options);
     this.specs.set(jobId, spec);
-    this.append({
-      envelopes: [{ body: { type: 'submitJobs', specs: [spec] } }],
-      replies: [{ type: 'jobsSubmitted', jobIds: [jobId] }],
-      events: [{ type: 'jobSubmitted', jobId }],
-    });
+    this.append({ events: [{ type: 'jobSubmitted', jobId }] });
     return jobId;
   }
 
@@ -36,23 +28,21 @@ class Log {
     return jobId;
   }
 
-  endAttempt(jobId: string, outcome = 'succeeded'): void {
-    this.append({ events: [{ type: 'attemptFinished', jobId, end: { outcome } }] });
+  endAttempt(jobId: string): void {
+    this.append({ events: [{ type: 'attemptFinished', jobId }] });
   }
 
   private append(contents: object): void {
     const { timeMs } = this;
-    const entry: Partial<LearnedEntry> = {
+    const entry: Partial<ObservedEntry> = {
       timeMs,
-      earliestMs: timeMs,
       nowMs: timeMs,
       reigns: 1,
-      envelopes: [],
-      isNew: [true],
+      commands: [],
       specOf: (jobId) => this.specs.get(jobId) as JobSpec,
       ...contents,
     };
-    this.checker.learn(entry as LearnedEntry);
+    this.checker.learn(entry as ObservedEntry);
   }
 }
 
@@ -91,39 +81,5 @@ describe('the checkers for sharing a cluster notice', () => {
     log.timeMs = 3_001;
     for (const workerId of ['w1', 'w2', 'w1', 'w2', 'w1', 'w1', 'w1']) refill(workerId);
     expect(() => refill('w2')).toThrow('small jobs do not starve a large job');
-  });
-
-  it('a key that starts a job a millisecond early', () => {
-    const log = new Log(new KeyRateChecker('q', { tokens: 1, perMs: 100, burst: 2 }, ignore));
-    const startAt = (timeMs: number): void => {
-      log.timeMs = timeMs;
-      log.assign(log.submit('q', { limitKey: 'a' }));
-    };
-    for (const timeMs of [0, 0, 100]) startAt(timeMs);
-    expect(() => startAt(199)).toThrow('no key exceeds its rate');
-  });
-
-  it('a second job of a unique key that never started, or that started', () => {
-    const log = new Log(new UniqueChecker(ignore));
-    const submit = () => log.submit('q', { uniqueKey: 'a' });
-    log.endAttempt(log.assign(submit()), 'lost');
-    const pending = submit();
-    expect(submit).toThrow('no unique key has two jobs that never started');
-    expect(() => log.assign(pending)).toThrow('no unique key has two started jobs');
-  });
-
-  it('a snooze that ends early, or counts as a failure', () => {
-    const log = new Log(new SnoozeChecker(ignore));
-    const jobId = log.assign(log.submit('q', { task: throttledRequest(1) }));
-    log.endAttempt(jobId, 'snoozed');
-    log.timeMs = RETRY_AFTER_MS - 1;
-    expect(() => log.assign(jobId)).toThrow('a snooze lasts its time');
-    expect(() => log.endAttempt(jobId, 'failed')).toThrow('a snooze uses up no try');
-  });
-
-  it('one job more than maxUnfinished', () => {
-    const log = new Log(new CapChecker('q', 2, ignore));
-    for (const queue of ['q', 'other', 'q']) log.submit(queue);
-    expect(() => log.submit('q')).toThrow('no queue exceeds its maxUnfinished');
   });
 });

@@ -1,9 +1,11 @@
 import type { JobSpec } from '@synod/jobs';
 import type { SchedulerPlan } from '../plan.js';
-import type { CountEvent, LearnedEntry, Workload, WorkloadClients } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload, WorkloadClients } from '../workload.js';
 import { command } from '../clients/command.js';
 import { BACKLOG_KEY, NewcomerChecker } from './newcomer-checker.js';
 import { WeightChecker, WEIGHTS } from './weight-checker.js';
+import type { LogChecker } from '../../checkers/log-checker.js';
 
 const BATCH_SIZE = 1_000;
 /** More jobs than a queue can start during a run, for each unit of its weight. */
@@ -13,6 +15,7 @@ const MIN_WORK_MS = 60;
 
 /** Fills the queues `heavy` and `light`, and then submits single jobs of new queues and new keys. */
 export class FairShareWorkload implements Workload {
+  readonly checkers: readonly LogChecker[];
   private readonly newcomers: NewcomerChecker;
   private readonly weights: WeightChecker;
 
@@ -23,15 +26,11 @@ export class FairShareWorkload implements Workload {
     const slots = plan.workers.reduce((sum, { capacity }) => sum + capacity, 0);
     this.newcomers = new NewcomerChecker({ slots, minBacklog: plan.jobs }, event);
     this.weights = new WeightChecker(event);
+    this.checkers = [this.newcomers, this.weights];
   }
 
   get abandonedJobs(): number {
     return this.newcomers.backlogSize;
-  }
-
-  learn(entry: LearnedEntry): void {
-    this.newcomers.learn(entry);
-    this.weights.learn(entry);
   }
 
   async run(clients: WorkloadClients): Promise<void> {

@@ -1,5 +1,6 @@
 import { expectThat } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 
 /** The limit key of the jobs in a backlog. Every other job is a newcomer: the only job of its queue or key. */
 export const BACKLOG_KEY = 'backlog';
@@ -35,7 +36,7 @@ export class NewcomerChecker {
     return [...this.backlogs.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
-  learn(entry: LearnedEntry): void {
+  learn(entry: ObservedEntry): void {
     // A newcomer whose assignment is refused, say because its worker has left, waits for a slot once more.
     for (const jobId of refusedJobs(entry)) if (this.newcomers.has(jobId)) this.arrived(jobId, entry);
     const arrivals = new Set<string>();
@@ -60,7 +61,7 @@ export class NewcomerChecker {
     for (const jobId of arrivals) this.arrived(jobId, entry);
   }
 
-  private arrived(jobId: string, { specOf, reigns }: LearnedEntry): void {
+  private arrived(jobId: string, { specOf, reigns }: ObservedEntry): void {
     const { queue } = specOf(jobId);
     const kind = this.backlogs.has(queue) ? 'key' : 'queue';
     const taken = [...this.running.values()].reduce((sum, count) => sum + count, 0);
@@ -99,8 +100,8 @@ export class NewcomerChecker {
 }
 
 /** Returns the jobs that the leader proposed to assign in this entry, but that were not assigned. */
-function refusedJobs({ envelopes, events }: LearnedEntry): string[] {
-  const proposed = envelopes.flatMap(({ body }) => (body.type === 'assignJobs' ? body.assignments : []));
+function refusedJobs({ commands, events }: ObservedEntry): string[] {
+  const proposed = commands.flatMap(({ body }) => (body.type === 'assignJobs' ? body.assignments : []));
   const assigned = new Set(events.flatMap((event) => (event.type === 'attemptAssigned' ? [event.jobId] : [])));
   return proposed.map(({ jobId }) => jobId).filter((jobId) => !assigned.has(jobId));
 }

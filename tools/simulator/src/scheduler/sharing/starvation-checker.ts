@@ -1,5 +1,6 @@
 import { expectThat } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 
 /** How long a job waits before a worker is held for it. A new leader starts this time again. */
 const HOLD_AFTER_MS = 3_000;
@@ -28,7 +29,7 @@ export class StarvationChecker {
     private readonly event: CountEvent,
   ) {}
 
-  learn({ events, specOf, nowMs, reigns }: LearnedEntry): void {
+  learn({ events, specOf, nowMs, reigns }: ObservedEntry): void {
     if (this.waiting !== undefined && this.waiting.reigns < reigns) {
       this.waiting.reigns = reigns;
       this.waiting.overdueAtMs = nowMs + HOLD_AFTER_MS;

@@ -1,5 +1,6 @@
 import { expectThat } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 
 export const WEIGHTS = { heavy: 3, light: 1 } as const;
 
@@ -25,7 +26,7 @@ export class WeightChecker {
     return this.starts >= MIN_STARTS;
   }
 
-  learn({ events, specOf }: LearnedEntry): void {
+  learn({ events, specOf }: ObservedEntry): void {
     let hasStarted = false;
     for (const event of events) {
       if (!('jobId' in event)) continue;

@@ -6,6 +6,8 @@ import type { WireSignalJobResponse } from '@synod/wire';
 import type { SchedulerChecker } from '../checker.js';
 import { commandLine } from '../workers/process-table.js';
 import { PLAIN } from '../workflows/workflow-shapes.js';
+import type { CountEvent } from '../../common/counts.js';
+import { expectThat } from '../../common/violation.js';
 
 export interface SignalClientModules {
   readonly random: SeededRandom;
@@ -17,6 +19,7 @@ export interface SignalClientModules {
     refusals: readonly string[],
   ) => Promise<unknown>;
   readonly wait: (delayMs: number) => Promise<void>;
+  readonly event: CountEvent;
   readonly acknowledged: Set<string>;
   readonly isStopped: () => boolean;
 }
@@ -55,7 +58,7 @@ async function follow(number: number, startMs: number, modules: SignalClientModu
   }
   if (behaviour === 'earlyThenCancel') await call('cancel', { jobId, reason: 'simulated' }, []);
 
-  const stateOf = () => checker.jobs.get(jobId)?.state as JobState;
+  const stateOf = () => checker.stateOf(jobId) as JobState;
   while (!isStopped() && !FINAL_JOB_STATES.has(stateOf())) await wait(200);
   if (isStopped() || stateOf() === 'succeeded') return;
   await call('retryJob', { jobId }, ['JOB_STATE_UNFIT']);
@@ -70,15 +73,19 @@ async function give(
   jobId: string,
   signal: { readonly data: string; readonly reject: boolean; readonly idempotencyKey: string },
   refusals: readonly string[],
-  { call, checker }: SignalClientModules,
+  { call, checker, event }: SignalClientModules,
 ): Promise<boolean> {
   const answer = await call('signalJob', { jobId: `${jobId}.approve`, ...signal }, refusals);
-  checker.signals.answered(
-    jobId,
-    { rejected: signal.reject, data: signal.data },
-    answer as WireSignalJobResponse | undefined,
+  if (answer === undefined) {
+    event('signalRefused');
+    return false;
+  }
+  const isInLog = checker.workflows.signals.some(
+    (accepted) => accepted.jobId === jobId && accepted.rejected === signal.reject && accepted.data === signal.data,
   );
-  return answer !== undefined;
+  expectThat(isInLog, 'an acknowledged signal was accepted', jobId);
+  if ((answer as WireSignalJobResponse).outcome === 'SIGNAL_OUTCOME_REPEATED') event('signalRepeated');
+  return true;
 }
 
 function deployment(timeoutMs: number): JobSpec {

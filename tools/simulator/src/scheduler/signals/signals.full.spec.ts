@@ -1,7 +1,7 @@
-import { signalsWorld } from './signals-world.js';
+import { presetWorld } from '../presets.js';
 
 it('wait steps end as their signals and timeouts say under several leaders', async () => {
-  const world = signalsWorld();
+  const world = presetWorld('signals');
   const { failure, leaderChanges, events } = await world.simulate(world.plan(1));
   expect(failure).toBeUndefined();
   expect(leaderChanges).toBeGreaterThanOrEqual(3);

@@ -5,9 +5,11 @@ import type { World } from '../../common/world.js';
 import type { SchedulerPlan } from '../plan.js';
 import { SchedulerRun } from '../run.js';
 import { command } from '../clients/command.js';
-import type { CountEvent, Workload } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload } from '../workload.js';
 import { schedulerWorld } from '../world.js';
 import { SLOWNESS } from './slowness.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
 
 const NAME = 'slow-cluster';
 const KINDS = Object.keys(SLOWNESS);
@@ -43,22 +45,23 @@ export function slowClusterWorld(): World<SchedulerPlan> {
         stream: { ...plan.stream, lossRate: 0 },
       };
     },
-    simulate: (plan) => new SchedulerRun(plan, {}, (event) => createWorkload(plan, event)).execute(),
+    simulate: (plan) => new SchedulerRun(plan, {}, ({ event }) => createWorkload(plan, event)).execute(),
   };
 }
 
 function createWorkload(plan: SchedulerPlan, event: CountEvent): Workload {
   let leadersUntilAdapted = 0;
+  const learn = ({ nowMs, reigns, events }: ObservedEntry): void => {
+    if (nowMs < ADAPTED_AT_MS) leadersUntilAdapted = reigns;
+    if (nowMs < ADAPTED_AT_MS || nowMs > plan.faultPhaseMs) return;
+    expectThat(reigns === leadersUntilAdapted, 'a slow cluster keeps its leader', `${reigns} leaders have served`);
+    for (const happened of events) {
+      if (happened.type !== 'attemptFinished') continue;
+      expectThat(happened.end.outcome !== 'lost', 'a slow cluster loses no attempt', happened.jobId);
+    }
+  };
   return {
-    learn: ({ nowMs, reigns, events }) => {
-      if (nowMs < ADAPTED_AT_MS) leadersUntilAdapted = reigns;
-      if (nowMs < ADAPTED_AT_MS || nowMs > plan.faultPhaseMs) return;
-      expectThat(reigns === leadersUntilAdapted, 'a slow cluster keeps its leader', `${reigns} leaders have served`);
-      for (const happened of events) {
-        if (happened.type !== 'attemptFinished') continue;
-        expectThat(happened.end.outcome !== 'lost', 'a slow cluster loses no attempt', happened.jobId);
-      }
-    },
+    checkers: [{ learn }],
     run: async ({ submit, untilFinished, wait, isStopped, random }) => {
       const job = (workMs: number) => {
         const mode = random.pick(['oneLiveHolder', 'atLeastOnce'] as const);

@@ -1,6 +1,7 @@
 import type { JobEvent } from '@synod/jobs';
 import { expectThat } from '../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import type { Trial } from './trial.js';
 
 const RULES = {
@@ -76,11 +77,10 @@ export class OrderChecker {
     this.count('endedBy force');
   }
 
-  learn(entry: LearnedEntry): void {
-    const { envelopes, replies, isNew, events, view, retired } = entry;
+  learn(entry: ObservedEntry): void {
+    const { accepted, events, view, retired } = entry;
     const abandoned: Work[] = [];
-    for (const [index, { body }] of envelopes.entries()) {
-      if (!isNew[index] || replies[index]?.type === 'refused') continue;
+    for (const { body } of accepted) {
       if (body.type === 'cancelJob' && body.force) this.byJobId.get(body.jobId)?.excuses.add('force');
       if (body.type === 'openAgentSession') {
         const { workerId, incarnation } = body.worker;
@@ -96,7 +96,7 @@ export class OrderChecker {
     }
     for (const event of events) abandoned.push(...this.follow(event));
     for (const work of this.byJobId.values()) {
-      const job = view?.job(work.jobId) ?? retired.find(({ jobId }) => jobId === work.jobId);
+      const job = view.job(work.jobId) ?? retired.find(({ jobId }) => jobId === work.jobId);
       work.needsAttention ||= (job?.overtakenBy ?? job?.journal?.cleanUp?.overtook) !== undefined;
       expectThat(!work.needsAttention || work.excuses.size > 0, RULES.falseAlarm, describe(work));
     }

@@ -3,7 +3,8 @@ import { CallFailed, JobCancelled } from '@synod/client';
 import type { WireJobSpecInput } from '@synod/wire';
 import { decodePayload, encodePayload } from '../durable/program.js';
 import type { DurableContext, Program, ProgramHost, ProgramUsers } from '../durable/program.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 import { OrderChecker } from './order-checker.js';
 import { SUCCESSORS } from './trial.js';
 import type { Trial, TrialPayload } from './trial.js';
@@ -45,7 +46,7 @@ export class Trials implements Program {
     }
   }
 
-  learn(entry: LearnedEntry): void {
+  learn(entry: ObservedEntry): void {
     this.checker.learn(entry);
     for (const event of entry.events) if (event.type === 'jobSubmitted') this.jobIds.push(event.jobId);
   }

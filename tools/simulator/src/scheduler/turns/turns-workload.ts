@@ -5,8 +5,9 @@ import type { SeededRandom } from '@synod/testkit';
 import type { WireJobSpecInput } from '@synod/wire';
 import { ApiClient } from '../all-features/api-client.js';
 import { commandLine } from '../workers/process-table.js';
-import type { CountEvent, Workload, WorkloadClients } from '../workload.js';
-import { TurnChecker } from '../../checkers/schedules/turns.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload, WorkloadClients } from '../workload.js';
 
 /** There is one schedule for each policy, with the policy's name as its id. */
 export const POLICIES: readonly OverlapPolicy[] = [
@@ -114,20 +115,17 @@ const ACTIONS: readonly Action[] = [
 
 /** One user for each overlap policy, who starts the runs of a schedule in every way that there is. */
 export function turnsWorkload(event: CountEvent): Workload {
-  const checker = new TurnChecker((scheduleId) => scheduleId as OverlapPolicy, event);
   const runIds = new Map<string, string[]>(POLICIES.map((scheduleId) => [scheduleId, []]));
   let hasLevel = false;
   let numbers = 0;
+  const learn = ({ view, events }: ObservedEntry): void => {
+    hasLevel = view.featureLevel >= MIN_SERVING_LEVEL;
+    for (const it of events) {
+      if (it.type === 'jobSubmitted' && it.firing !== undefined) runIds.get(it.firing.scheduleId)?.push(it.jobId);
+    }
+  };
   return {
-    learn: (entry) => {
-      checker.learn(entry);
-      hasLevel ||= entry.envelopes.some(
-        ({ body }) => body.type === 'setFeatureLevel' && body.level >= MIN_SERVING_LEVEL,
-      );
-      for (const it of entry.events) {
-        if (it.type === 'jobSubmitted' && it.firing !== undefined) runIds.get(it.firing.scheduleId)?.push(it.jobId);
-      }
-    },
+    checkers: [{ learn }],
     run: async (clients) => {
       const { random, wait, untilFinished } = clients;
       const api = new ApiClient(clients, event);

@@ -1,7 +1,7 @@
 import type { Command } from '@synod/jobs';
 import { altered } from '../broken-modules.spec-support.js';
 import { TURN_RULES } from '../../checkers/schedules/turns.js';
-import { turnsWorld } from './turns-world.js';
+import { presetWorld } from '../presets.js';
 
 it.each<[string, string, (command: Command) => Command]>([
   [
@@ -16,7 +16,10 @@ it.each<[string, string, (command: Command) => Command]>([
     (command) => (command.type === 'backfillSchedule' ? { ...command, overlap: 'allowAll' } : command),
   ],
 ])('the simulator finds %s', async (_, rule, alter) => {
-  const world = turnsWorld(altered((envelope) => ({ ...envelope, body: alter(envelope.body) })));
+  const world = presetWorld(
+    'turns',
+    altered((envelope) => ({ ...envelope, body: alter(envelope.body) })),
+  );
   // A run ends at its first violation, which may be of another rule.
   for (let seed = 1; seed <= 20; seed += 1) {
     const { failure } = await world.simulate(world.plan(seed));

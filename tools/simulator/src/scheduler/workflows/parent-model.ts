@@ -23,7 +23,6 @@ export class ParentModel {
   readonly inner = new Map<string, ParentModel>();
   /** For each `wait` step, the data of its latest signal. */
   readonly signalData = new Map<string, string>();
-  live = 0;
   cancelRequested = false;
   hasTimedOut = false;
 

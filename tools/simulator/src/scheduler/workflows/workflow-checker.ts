@@ -2,8 +2,13 @@ import { isParent, childName } from '@synod/jobs';
 import type { JobEvent, JobSpec, ChildPlace, SignalJob } from '@synod/jobs';
 import { isBad, ParentModel } from './parent-model.js';
 import type { JobProcess } from '../workers/process-table.js';
-import type { QueueCheckerModules } from '../queue-checker.js';
-import { OFFERED } from './workflow-shapes.js';
+import type { LogChecker } from '../../checkers/log-checker.js';
+import type { CountEvent } from '../../common/counts.js';
+import { expectThat } from '../../common/violation.js';
+import type { JobModel } from '../../checkers/jobs/job-model.js';
+import { isAcceptedSignal } from '../../checkers/observed-entry.js';
+import type { ObservedCommand } from '../../checkers/observed-entry.js';
+import type { ParameterChecker } from '../parameters/parameter-checker.js';
 
 /** An attempt that currently has worker resources reserved, according to the replicated log. */
 interface Holder {
@@ -13,11 +18,10 @@ interface Holder {
   gpus: readonly string[];
 }
 
-/**
- * Checks workflows and arrays against {@link ParentModel}, and recounts resource usage independently. It must see each
- * log entry once, in order.
- */
-export class WorkflowChecker {
+/** Checks workflows and arrays against {@link ParentModel}, which knows the results of the simulated commands. */
+export class WorkflowChecker implements LogChecker {
+  /** The signals that `wait` steps have accepted. */
+  readonly signals: SignalJob[] = [];
   private readonly parents = new Map<string, ParentModel>();
   private readonly specs = new Map<string, JobSpec>();
   /** For each job, the results of earlier steps that its process must receive. */
@@ -25,35 +29,35 @@ export class WorkflowChecker {
   private readonly holders = new Map<string, Holder>();
   /** The number of each step's last finished attempt, by `WORKFLOW.STEP`. */
   private readonly attempts = new Map<string, number>();
-  private readonly pinned = new Set<string>();
 
-  constructor(private readonly modules: QueueCheckerModules) {}
+  constructor(
+    private readonly jobs: JobModel,
+    private readonly parameters: ParameterChecker,
+    private readonly count: CountEvent,
+  ) {}
 
-  /** Checks the events of one log entry, and adds the specs of newly created child jobs to `specs`. */
-  learn(events: readonly JobEvent[], specs: Map<string, JobSpec>): void {
-    for (const event of events) {
-      if (!('jobId' in event)) continue;
-      const { type, jobId, part } = event;
-      const parent = this.parents.get(jobId);
-      if (type === 'jobSubmitted' && part !== undefined) specs.set(jobId, this.childCreated(jobId, part));
-      else if (type === 'jobSubmitted') this.submitted(jobId, specs.get(jobId));
-      else if (type === 'attemptAssigned') this.assigned(jobId, event.workerId, event.attempt, part);
-      else if (type === 'attemptFinished') this.attemptFinished(jobId, event.attempt, part);
-      else if (type === 'jobFinished') this.finished(jobId, event.state, part);
-      else if (type === 'cancelRequested') this.cancelRequested(jobId, part);
-      else if (type === 'jobReopened' && parent !== undefined) {
-        parent.reopen();
-        this.modules.event('parentRanAgain');
-      }
-    }
+  /** Records the data of a signal that a `wait` step has accepted, as the step's result. */
+  learnCommand({ body, reply }: ObservedCommand): void {
+    if (body.type !== 'signalJob' || !isAcceptedSignal(reply)) return;
+    const workflow = this.parents.get(body.jobId) as ParentModel;
+    workflow.signalData.set(workflow.names[body.part] as string, body.data);
+    this.signals.push(body);
   }
 
-  /**
-   * Whether the job can fail even though none of its own processes failed. There are two such cases. A workflow or
-   * array fails when its child jobs fail. A job that is pinned to one worker fails when that worker leaves.
-   */
-  mayFailWithoutProcess(jobId: string): boolean {
-    return this.parents.has(jobId) || this.pinned.has(jobId);
+  learnEvent(event: JobEvent): void {
+    if (!('jobId' in event)) return;
+    const { type, jobId, part } = event;
+    const parent = this.parents.get(jobId);
+    if (type === 'jobSubmitted' && part !== undefined) this.childCreated(jobId, part);
+    else if (type === 'jobSubmitted') this.submitted(jobId, this.jobs.get(jobId).spec);
+    else if (type === 'attemptAssigned') this.assigned(jobId, event.workerId, event.attempt, part);
+    else if (type === 'attemptFinished') this.attemptFinished(jobId, event.attempt, part);
+    else if (type === 'jobFinished') this.finished(jobId, event.state, part);
+    else if (type === 'cancelRequested') this.cancelRequested(jobId, part);
+    else if (type === 'jobReopened' && parent !== undefined) {
+      parent.reopen();
+      this.count('parentRanAgain');
+    }
   }
 
   /** Whether an item of one of the workflow's steps has succeeded. */
@@ -61,16 +65,13 @@ export class WorkflowChecker {
     return this.parents.get(jobId)?.hasSucceededItem ?? false;
   }
 
-  /** Records the data of a signal that a `wait` step has accepted, as the step's result. */
-  signalled({ jobId, part, data }: SignalJob): void {
-    const workflow = this.parents.get(jobId) as ParentModel;
-    workflow.signalData.set(workflow.names[part] as string, data);
-  }
-
   processStarted({ jobId, attempt, workerId, given }: JobProcess): void {
-    const { expect } = this.modules;
     for (const [step, result] of this.owed.get(jobId) ?? []) {
-      expect(given?.results?.[step] === result, 'a step is given the results that it needs', () => `${jobId}: ${step}`);
+      expectThat(
+        given?.results?.[step] === result,
+        'a step is given the results that it needs',
+        () => `${jobId}: ${step}`,
+      );
     }
     const holder = this.holders.get(jobId);
     if (holder?.attempt !== attempt) return;
@@ -78,11 +79,12 @@ export class WorkflowChecker {
     const taken = [...this.holders.values()].flatMap((it) => (it.workerId === workerId ? it.gpus : []));
     const hasItsOwn =
       holder.gpus.length === (this.specs.get(jobId)?.resources?.['gpu'] ?? 0) && new Set(taken).size === taken.length;
-    expect(hasItsOwn, 'an attempt has GPUs of its own', () => `${jobId} at ${workerId}: ${taken.join()}`);
+    expectThat(hasItsOwn, 'an attempt has GPUs of its own', () => `${jobId} at ${workerId}: ${taken.join()}`);
   }
 
   private submitted(jobId: string, spec: JobSpec | undefined): void {
-    if (spec !== undefined && isParent(spec)) this.parents.set(jobId, new ParentModel(spec, spec.array?.size));
+    if (spec === undefined || !isParent(spec)) return;
+    this.parents.set(jobId, new ParentModel(this.parameters.withValues(jobId, spec), spec.array?.size));
   }
 
   /** A timeout has no event. It shows when the workflow cancels a step, or starts to clean up ahead of its other steps. */
@@ -92,32 +94,27 @@ export class WorkflowChecker {
     this.parents.get(jobId)?.cancel();
   }
 
-  private childCreated(jobId: string, part: ChildPlace): JobSpec {
-    const { expect, event } = this.modules;
+  private childCreated(jobId: string, part: ChildPlace): void {
     const parent = this.parents.get(part.parent) as ParentModel;
     const name = childName(part);
     const at = (): string => `${part.parent}.${name} is ${parent.standing(name)}`;
     const isCleanUp = parent.steps.get(name)?.always === true;
     if (isCleanUp && parent.mayTimeOut && parent.standing(name) === 'open') parent.timeOut();
-    expect(parent.standing(name) === 'due', 'a part runs once, when its needs and its condition allow', at);
-    expect(!parent.isStopped || isCleanUp, 'only clean-up begins after a cancellation or maxFailed', at);
+    expectThat(parent.standing(name) === 'due', 'a part runs once, when its needs and its condition allow', at);
+    expectThat(!parent.isStopped || isCleanUp, 'only clean-up begins after a cancellation or maxFailed', at);
     if (parent.isStopped) {
-      expect(!parent.hasOpenUpstream(name), 'clean-up waits until the steps before it have stopped', at);
-      event(parent.parent === undefined ? 'cleanedUpAfterCancellation' : 'innerStepCleanedUp');
+      expectThat(!parent.hasOpenUpstream(name), 'clean-up waits until the steps before it have stopped', at);
+      this.count(parent.parent === undefined ? 'cleanedUpAfterCancellation' : 'innerStepCleanedUp');
     }
     parent.known.set(name, 'open');
-    parent.live += 1;
-    expect(parent.live <= (parent.spec.array?.maxRunning || Infinity), 'an array keeps to its maxRunning', at);
     const { job = parent.spec, needs = {}, forEach } = parent.steps.get(name) ?? {};
     const succeeded = Object.keys(needs).filter((step) => parent.standing(step) === 'succeeded');
     const results = succeeded.map((step) => [step, parent.resultOf(step)] as const);
     this.owed.set(jobId, part.step === undefined ? (this.owed.get(part.parent) ?? []) : results);
     this.specs.set(jobId, job);
-    if (parent.spec.broadcast) this.pinned.add(jobId);
     if (forEach !== undefined) this.innerCreated(jobId, parent, name, job, parent.read(forEach).files.length);
     else if (job.task.kind === 'workflow') this.innerCreated(jobId, parent, name, withoutArray(job), undefined);
-    event(forEach !== undefined ? 'stepLooped' : part.step === undefined ? 'indexMade' : 'stepMade');
-    return job;
+    this.count(forEach !== undefined ? 'stepLooped' : part.step === undefined ? 'indexMade' : 'stepMade');
   }
 
   /** Starts to track the items or steps of a child job. Those that succeeded before a retry must not run again. */
@@ -131,7 +128,7 @@ export class WorkflowChecker {
     const inner = parent.inner.get(name) ?? new ParentModel(spec, items, parent);
     if (parent.inner.has(name)) inner.reopen();
     if ([...inner.known.values()].includes('succeeded'))
-      this.modules.event(items === undefined ? 'succeededInnerStepsKept' : 'succeededItemsKept');
+      this.count(items === undefined ? 'succeededInnerStepsKept' : 'succeededItemsKept');
     parent.inner.set(name, inner);
     this.parents.set(jobId, inner);
   }
@@ -142,31 +139,28 @@ export class WorkflowChecker {
     const parent = part && this.parents.get(part.parent);
     if (part === undefined || parent === undefined) return;
     parent.known.set(childName(part), state === 'succeeded' || state === 'cancelled' ? state : 'failed');
-    parent.live -= 1;
     // This outcome may cause later steps to be skipped. Mark those steps in the model now. Otherwise a later
     // cancellation of the workflow would make the model wrongly expect them to be cancelled.
     if (parent.steps.size > 0 && !parent.isStopped) parent.settleBehind(childName(part));
   }
 
   private parentFinished(jobId: string, parent: ParentModel, state: string): void {
-    const { expect, event } = this.modules;
-    expect(parent.live === 0, 'a parent ends after its parts', () => jobId);
     const { isStopped, names, known } = parent;
     // A cancelled workflow has marked its steps already, and must not leave out its clean-up steps.
     if (isStopped && parent.steps.size === 0) for (const name of names) known.set(name, known.get(name) ?? 'cancelled');
     const ends = names.map((name) => parent.standing(name));
-    expect(
+    expectThat(
       !ends.includes('due') && !ends.includes('open'),
       'no part is left out',
       () => `${jobId}.${names[ends.indexOf('due')]}`,
     );
     const isComplete = !ends.some(isBad) && (ends.length > 0 || !parent.cancelRequested);
     const wanted = isComplete ? 'succeeded' : parent.cancelRequested && !parent.hasTimedOut ? 'cancelled' : 'failed';
-    expect(state === wanted, 'a parent ends as its parts did', () => `${jobId} ${state}, not ${wanted}`);
-    if (parent.hasTimedOut) event('workflowTimedOut');
-    if (isStopped) event('restOfPartsCancelled');
-    else if (ends.includes('cancelled')) event('stepCancelledByFailure');
-    if (ends.includes('skipped')) event('stepSkipped');
+    expectThat(state === wanted, 'a parent ends as its parts did', () => `${jobId} ${state}, not ${wanted}`);
+    if (parent.hasTimedOut) this.count('workflowTimedOut');
+    if (isStopped) this.count('restOfPartsCancelled');
+    else if (ends.includes('cancelled')) this.count('stepCancelledByFailure');
+    if (ends.includes('skipped')) this.count('stepSkipped');
   }
 
   private attemptFinished(jobId: string, attempt: number, part: ChildPlace | undefined): void {
@@ -175,10 +169,9 @@ export class WorkflowChecker {
   }
 
   private assigned(jobId: string, workerId: string, attempt: number, part: ChildPlace | undefined): void {
-    const { expect, event } = this.modules;
     if (part?.step !== undefined && this.parents.get(part.parent)?.parent === undefined) {
       const step = `${part.parent}.${part.step}`;
-      expect(
+      expectThat(
         attempt === (this.attempts.get(step) ?? 0) + 1,
         'the attempts of a step continue through a retry',
         () => step,
@@ -186,22 +179,13 @@ export class WorkflowChecker {
     }
     const { resources, constraints } = this.specs.get(jobId) ?? {};
     // In this simulation, a job with constraints must run in zone `a`, which consists of the odd-numbered workers.
-    expect(
+    expectThat(
       constraints === undefined || Number(workerId.slice(1)) % 2 === 1,
       'constraints are met',
       () => `${jobId} at ${workerId}`,
     );
     if (resources === undefined) return;
     this.holders.set(jobId, { workerId, attempt, gpus: [] });
-    const there = [...this.holders].filter(([, holder]) => holder.workerId === workerId);
-    for (const [name, offered] of Object.entries(OFFERED)) {
-      const tenths = there.reduce(
-        (sum, [id]) => sum + Math.round(10 * (this.specs.get(id)?.resources?.[name] ?? 0)),
-        0,
-      );
-      expect(tenths <= 10 * offered, 'resources are never oversold', () => `${workerId}: ${tenths / 10} ${name}`);
-      if (tenths === 10 * offered) event('resourceWasFull');
-    }
   }
 }
 

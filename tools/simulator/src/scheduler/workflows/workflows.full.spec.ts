@@ -1,7 +1,7 @@
-import { workflowsWorld } from './workflows-world.js';
+import { presetWorld } from '../presets.js';
 
 it('a workflow of 200 steps, arrays and resources keep their rules under several leaders', async () => {
-  const world = workflowsWorld();
+  const world = presetWorld('workflows');
   const { failure, leaderChanges, events } = await world.simulate({
     ...world.plan(1),
     workflowSteps: 200,

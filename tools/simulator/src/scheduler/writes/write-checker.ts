@@ -3,7 +3,8 @@ import type { SynodClientError } from '@synod/client';
 import type { CommandEnvelope, CommandReply } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
 import type { Method } from '../all-features/api.js';
-import type { CountEvent, LearnedEntry } from '../workload.js';
+import type { ObservedEntry } from '../../checkers/observed-entry.js';
+import type { CountEvent } from '../../common/counts.js';
 
 export const WRITE_RULES = {
   once: 'a call takes effect at most once',
@@ -113,11 +114,11 @@ export class WriteChecker {
     );
   }
 
-  learn({ envelopes, replies, isNew }: LearnedEntry): void {
-    for (const [index, envelope] of envelopes.entries()) {
+  learn({ commands }: ObservedEntry): void {
+    for (const envelope of commands) {
       const by = this.tries.get(envelope.caller?.address ?? '');
-      if (by === undefined || !isNew[index]) continue;
-      const reply = replies[index] as CommandReply;
+      if (by === undefined) continue;
+      const { reply } = envelope;
       for (const [call, createdJobIds] of this.callsOf(by, envelope, reply)) {
         this.count(call, reply);
         const subjects = subjectsOf(envelope, reply, this.backfilledRunIds);

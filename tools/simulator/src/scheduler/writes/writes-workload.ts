@@ -1,5 +1,6 @@
 import { MIN_SERVING_LEVEL } from '@synod/jobs';
-import type { CountEvent, LearnedEntry, Workload, WorkloadClients } from '../workload.js';
+import type { CountEvent } from '../../common/counts.js';
+import type { Workload, WorkloadClients } from '../workload.js';
 import { MAX_DELAY_MS } from './faulty-channels.js';
 import {
   BULK_ACTIONS,
@@ -12,6 +13,7 @@ import {
 import type { Action } from './write-actions.js';
 import { WriteChecker } from './write-checker.js';
 import { Writer } from './writer.js';
+import type { LogChecker } from '../../checkers/log-checker.js';
 
 const USERS_PER_LIST = 3;
 const MEAN_PAUSE_MS = 100;
@@ -24,6 +26,7 @@ const WORK_MS = 3_000;
 export class WritesWorkload implements Workload {
   /** No worker runs the jobs, and they need not expire before the end. */
   readonly abandonedJobs = Infinity;
+  readonly checkers: readonly LogChecker[];
   private readonly checker: WriteChecker;
   private readonly writers: Writer[] = [];
   private featureLevel = 0;
@@ -33,11 +36,7 @@ export class WritesWorkload implements Workload {
     event: CountEvent,
   ) {
     this.checker = new WriteChecker(event);
-  }
-
-  learn(entry: LearnedEntry): void {
-    this.featureLevel = entry.view?.featureLevel ?? this.featureLevel;
-    this.checker.learn(entry);
+    this.checkers = [this.checker, { learn: ({ view }) => (this.featureLevel = view.featureLevel) }];
   }
 
   async run(clients: WorkloadClients): Promise<void> {

@@ -6,6 +6,7 @@ import type { SchedulerModules } from '../run.js';
 import { schedulerWorld } from '../world.js';
 import { MUST_REACH } from './must-reach.js';
 import { WritesWorkload } from './writes-workload.js';
+import { smallCluster } from '../plan.js';
 
 const NAME = 'writes';
 const SALT = 0x1de7;
@@ -22,19 +23,13 @@ export function writesWorld(modules: SchedulerModules = {}): World<SchedulerPlan
       const random = new SeededRandom(seed ^ SALT);
       const maxKeys = random.pick([5, 30]);
       return {
-        ...plan,
+        ...smallCluster(plan, 1),
         world: NAME,
         hasAllFeatures: true,
         hasSecretsKeys: true,
         mishapRate: 0.3,
         // The cluster forgets a write or a key after a few seconds at most.
         stateLimits: { maxWrites: random.pick([30, 150]), maxIdempotencyKeys: maxKeys, maxUserKeys: maxKeys },
-        // The log's time stands still under a leader whose clock is behind, and no job then expires.
-        coordinators: plan.coordinators.slice(0, 3).map(({ rate, wallOffsetMs }) => ({
-          rate,
-          wallOffsetMs: Math.floor(wallOffsetMs / 10),
-        })),
-        workers: plan.workers.slice(0, 1),
         injections: [...plan.injections, ...freezesAndRestart(plan, random)].sort(
           (left, right) => left.atMs - right.atMs,
         ),
@@ -61,7 +56,11 @@ function freezesAndRestart({ seed, faultPhaseMs }: SchedulerPlan, random: Seeded
 /** The library takes its jitter from `Math.random` and its deadlines from `Date.now`, so the run replaces both. */
 async function simulate(plan: SchedulerPlan, modules: SchedulerModules): Promise<RunReport> {
   let workload: WritesWorkload | undefined;
-  const run = new SchedulerRun(plan, modules, (event) => (workload = new WritesWorkload(plan.mishapRate ?? 0, event)));
+  const run = new SchedulerRun(
+    plan,
+    modules,
+    ({ event }) => (workload = new WritesWorkload(plan.mishapRate ?? 0, event)),
+  );
   const jitter = new SeededRandom(plan.seed ^ SALT).fork();
   const { random } = Math;
   const { now } = Date;

@@ -1,10 +1,13 @@
-import type { CountEvent, LearnedEntry } from '../../workload.js';
+import type { ObservedEntry } from '../../../checkers/observed-entry.js';
+import type { CountEvent } from '../../../common/counts.js';
 import { encodePayload } from '../program.js';
 import type { DurableContext, Program, ProgramHost, ProgramUsers } from '../program.js';
 import { DURABLE_QUEUE, jobSettings } from '../scripts.js';
 import { BookingAttempt, randomBooking } from './booking-handler.js';
 import { BranchChecker, RESERVE_TRIES } from './branch-checker.js';
-import { CleanUpChecker } from './clean-up-checker.js';
+import type { JobEvent } from '@synod/jobs';
+import { expectThat } from '../../../common/violation.js';
+import { featuresOf } from '../handler-workers.js';
 
 const CLEAN_UP_TIMEOUT_MS = 2_000;
 const MEAN_PAUSE_MS = 1_200;
@@ -15,20 +18,22 @@ export class Bookings implements Program {
   readonly handlerName = 'booking';
   readonly isOfferedByAllWorkers = true;
   private readonly branches: BranchChecker;
-  private readonly cleanUps: CleanUpChecker;
+  private readonly jobIds = new Set<string>();
+  private readonly unfinishedIds = new Set<string>();
 
   constructor(private readonly count: CountEvent) {
     this.branches = new BranchChecker(count);
-    this.cleanUps = new CleanUpChecker(count);
   }
 
   handle(context: DurableContext, host: ProgramHost): Promise<void> {
     return new BookingAttempt(context, host, this.branches).run();
   }
 
-  learn(entry: LearnedEntry): void {
+  learn(entry: ObservedEntry): void {
     this.branches.learn(entry);
-    this.cleanUps.learn(entry);
+    for (const event of entry.events) {
+      if ('jobId' in event && entry.specOf(event.jobId).cleanUpTimeoutMs !== undefined) this.follow(event);
+    }
   }
 
   async use(users: ProgramUsers): Promise<void> {
@@ -42,9 +47,25 @@ export class Bookings implements Program {
   }
 
   async finish(users: ProgramUsers): Promise<void> {
-    const jobIds = [...this.cleanUps.jobIds];
+    const jobIds = [...this.jobIds];
     await users.untilFinished(jobIds);
     for (const jobId of jobIds) await this.checkEnd(users, jobId);
+  }
+
+  private follow(event: Extract<JobEvent, { jobId: string }>): void {
+    const { type, jobId } = event;
+    this.jobIds.add(jobId);
+    if (type === 'jobSubmitted' || type === 'jobReopened') this.unfinishedIds.add(jobId);
+    if (type === 'jobFinished') this.unfinishedIds.delete(jobId);
+    if (type === 'jobWaits' && event.reason === 'stepBackOff') this.count('suspended stepBackOff');
+    if (type === 'attemptAssigned') {
+      const isCapable = featuresOf(event.workerId).includes('journalsV2');
+      expectThat(isCapable, 'a worker without journalsV2 never gets a job that may clean up', jobId);
+    }
+    if (type === 'attemptFinished' && event.end.outcome === 'failed') {
+      const { errorType, message } = event.end;
+      expectThat(errorType === 'StepFailed', 'an attempt of a booking fails only with StepFailed', message);
+    }
   }
 
   private async checkEnd({ api }: ProgramUsers, jobId: string): Promise<void> {
@@ -67,7 +88,7 @@ export class Bookings implements Program {
     const jobId = response?.jobIds[0];
     if (jobId === undefined) return;
     if (random.chance(booking.failures < RESERVE_TRIES ? 0.9 : 0.3)) await this.cancel(users, jobId);
-    while (!isStopped() && this.cleanUps.isUnfinished(jobId)) await wait(POLL_MS);
+    while (!isStopped() && this.unfinishedIds.has(jobId)) await wait(POLL_MS);
     if (isStopped() || random.chance(0.4)) return;
     await this.checkEnd(users, jobId);
     await api.call('RetryJob', { jobId });

@@ -1,7 +1,8 @@
 import { StepFailed } from '@synod/client';
 import type { HandlerContext } from '@synod/client';
 import { expectThat } from '../../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../../workload.js';
+import type { ObservedEntry } from '../../../checkers/observed-entry.js';
+import type { CountEvent } from '../../../common/counts.js';
 
 const RULES = {
   branch: 'a booking that is being undone never goes on, not even after a plain retry',
@@ -30,7 +31,7 @@ export class BranchChecker {
 
   constructor(private readonly count: CountEvent) {}
 
-  learn({ events }: LearnedEntry): void {
+  learn({ events }: ObservedEntry): void {
     for (const event of events) {
       if (event.type !== 'jobFinished' || event.state !== 'succeeded') continue;
       expectThat(this.jobs.get(event.jobId)?.undo === undefined, RULES.branch, `${event.jobId} has succeeded`);

@@ -1,6 +1,7 @@
 import type { Message } from '@synod/client';
 import type { WireJobSpecInput } from '@synod/wire';
-import type { CountEvent, LearnedEntry } from '../../workload.js';
+import type { ObservedEntry } from '../../../checkers/observed-entry.js';
+import type { CountEvent } from '../../../common/counts.js';
 import { decodePayload, encodePayload } from '../program.js';
 import type { DurableContext, Program, ProgramHost, ProgramUsers } from '../program.js';
 import { DURABLE_QUEUE, jobSettings } from '../scripts.js';
@@ -57,7 +58,7 @@ export class Consumers implements Program {
     await context.restart(encodePayload({ round: round + 1 }));
   }
 
-  learn(entry: LearnedEntry): void {
+  learn(entry: ObservedEntry): void {
     this.checker.learn(entry);
   }
 

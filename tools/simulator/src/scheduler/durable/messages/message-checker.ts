@@ -1,12 +1,12 @@
 import type { JobEvent } from '@synod/jobs';
 import { expectThat } from '../../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../../workload.js';
+import type { ObservedEntry } from '../../../checkers/observed-entry.js';
+import type { CountEvent } from '../../../common/counts.js';
 
 const RULES = {
   order: 'each message is received once, in its sender’s order',
   lost: 'no acknowledged message is lost',
   replay: 'two runs of a step with the same key have received the same messages',
-  holder: 'no unique key has two holders',
   succeeds: 'a consumer ends only by succeeding',
 } as const;
 
@@ -66,7 +66,7 @@ export class MessageChecker {
     }
   }
 
-  learn(entry: LearnedEntry): void {
+  learn(entry: ObservedEntry): void {
     for (const event of entry.events) {
       if (!('jobId' in event)) continue;
       const { task, uniqueKey } = entry.specOf(event.jobId);
@@ -84,7 +84,6 @@ export class MessageChecker {
         if (holder !== undefined) this.count('consumerPendingBesideHolder');
         return;
       case 'attemptAssigned':
-        expectThat(holder === undefined || holder === jobId, RULES.holder, `${account} has ${holder} and ${jobId}`);
         this.holders.set(account, jobId);
         return;
       case 'jobWaits':
@@ -101,10 +100,9 @@ export class MessageChecker {
   }
 
   /** Counts the consumers that still hold their key after they have reported success. */
-  private countLateMessages({ envelopes, replies, isNew }: LearnedEntry): void {
-    for (const [index, { body }] of envelopes.entries()) {
-      const reply = replies[index];
-      if (!isNew[index] || body.type !== 'reportAttempts' || reply?.type !== 'attemptsReported') continue;
+  private countLateMessages({ accepted }: ObservedEntry): void {
+    for (const { body, reply } of accepted) {
+      if (body.type !== 'reportAttempts' || reply.type !== 'attemptsReported') continue;
       for (const [position, { jobId, end }] of body.reports.entries()) {
         if (end?.outcome !== 'succeeded' || reply.outcomes[position] !== 'applied') continue;
         if ([...this.holders.values()].includes(jobId)) this.count('resumedForLateMessage');

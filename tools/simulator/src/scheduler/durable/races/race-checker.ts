@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expectThat } from '../../../common/violation.js';
-import type { CountEvent } from '../../workload.js';
+import type { CountEvent } from '../../../common/counts.js';
 import { ROUNDS } from './race-model.js';
 import type { CallOutcome, RaceJob, RaceModel, RaceRun, Winner } from './race-model.js';
 

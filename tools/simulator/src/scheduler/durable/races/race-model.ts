@@ -1,7 +1,8 @@
 import { fencingTokenToString } from '@synod/contracts';
 import type { Command, CommandReply, JobEvent, JobState, JournalWrite, SelectWrite } from '@synod/jobs';
 import { expectThat } from '../../../common/violation.js';
-import type { CountEvent, LearnedEntry } from '../../workload.js';
+import type { ObservedEntry } from '../../../checkers/observed-entry.js';
+import type { CountEvent } from '../../../common/counts.js';
 import { decodePayload } from '../program.js';
 
 export const RACE_HANDLER = 'race';
@@ -15,7 +16,7 @@ export const FINAL_STAGE = ROUNDS.length + 2;
 const RULES = {
   once: 'a started call has one job, unless a retry replaces an unsuccessful one',
   final: 'no retry resumes a call that has succeeded or that cancelCall has ended',
-  forwards: 'a published value never moves backwards',
+  forwards: 'a replay publishes no earlier value again',
   last: 'a job that has succeeded shows the last value that it published',
   failure: 'a race fails only with an error that its handler has thrown',
 } as const;
@@ -107,17 +108,13 @@ export class RaceModel {
 
   constructor(private readonly count: CountEvent) {}
 
-  learn(entry: LearnedEntry): void {
-    const commands = entry.envelopes.flatMap(({ body }, index) => {
-      const reply = entry.replies[index];
-      return entry.isNew[index] && reply !== undefined && reply.type !== 'refused' ? { body, reply } : [];
-    });
-    for (const { body, reply } of commands) {
+  learn(entry: ObservedEntry): void {
+    for (const { body, reply } of entry.accepted) {
       if (body.type !== 'writeJournal' || reply.type !== 'journalWritten') continue;
       const accepted = body.writes.filter((_, index) => reply.results[index]?.outcome === 'accepted');
       for (const write of accepted) this.learnWrite(write);
     }
-    for (const { body, reply } of commands) this.learnRequest(body, reply);
+    for (const { body, reply } of entry.accepted) this.learnRequest(body, reply);
     for (const event of entry.events) {
       if (event.type === 'jobSubmitted') this.add(event.jobId, entry);
       if (!('jobId' in event)) continue;
@@ -149,7 +146,7 @@ export class RaceModel {
     if (body.type === 'signalHandler' && isGiven) job.signals.set(body.name, JSON.parse(body.data));
   }
 
-  private add(jobId: string, { specOf }: LearnedEntry): void {
+  private add(jobId: string, { specOf }: ObservedEntry): void {
     const { task } = specOf(jobId);
     if (task.kind !== 'handler' || task.handler !== RACE_HANDLER) return;
     const payload = decodePayload(Buffer.from(task.payload, 'base64')) as Race | Entrant;

@@ -1,4 +1,5 @@
-import type { CountEvent, LearnedEntry } from '../../workload.js';
+import type { ObservedEntry } from '../../../checkers/observed-entry.js';
+import type { CountEvent } from '../../../common/counts.js';
 import { decodePayload, encodePayload } from '../program.js';
 import type { DurableContext, Program, ProgramHost, ProgramUsers } from '../program.js';
 import { DURABLE_QUEUE, jobSettings } from '../scripts.js';
@@ -26,7 +27,7 @@ export class Races implements Program {
     return isRace ? new RaceAttempt(context, host, this.checker).run() : runEntrant(context, host);
   }
 
-  learn(entry: LearnedEntry): void {
+  learn(entry: ObservedEntry): void {
     this.model.learn(entry);
   }
 
