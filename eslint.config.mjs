@@ -2,7 +2,12 @@ import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
 import { agentOrder } from './tools/lint/eslint/agent-order.mjs';
-import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS, TEST_CLIENT_IMPORTS } from './tools/lint/eslint/client.mjs';
+import {
+  RUNTIME_IMPORTS,
+  RUNTIME_SYNTAX,
+  SAFEGUARD_IMPORTS,
+  TEST_CLIENT_IMPORTS,
+} from './tools/lint/eslint/client.mjs';
 import { coordinatorLayers } from './tools/lint/eslint/coordinator-layers.mjs';
 import { noOldLevels } from './tools/lint/eslint/feature-levels.mjs';
 import { NO_MOVES, NO_READING_OF_STOP_FLAGS, OWNERS_OF_STOP_FLAGS } from './tools/lint/eslint/jobs-life-cycle.mjs';
