@@ -20,6 +20,7 @@ import { isActiveAttemptHung } from './stopped-handlers.js';
 import { shortenWaits } from './shorten-waits.js';
 import { handlersUnder } from './successors.js';
 import { isCancelledOrCleaningUp, phaseOf } from '../model/records/jobs/phase.js';
+import { awaitsTurnToCleanUp } from './turns.js';
 import { finishJob } from './finish-job.js';
 import { resumeSuspended } from './journal-waits.js';
 import { loseAttempt, lostEnd } from './lose-attempt.js';
@@ -102,7 +103,7 @@ export function cleanUpAfterCalledJobs(state: JobsState, entry: EntryContext, jo
   const { journal } = job;
   if (!journal?.cleanUp?.awaitsCalledJobs) return;
   if (journal.entries.some(isStoppingCall)) {
-    suspendOnStoppingCall(state, entry, job);
+    if (!awaitsTurnToCleanUp(state, job)) suspendOnStoppingCall(state, entry, job);
     return;
   }
   entry.transitions?.note(job, 'calledJobsEnded');
@@ -116,14 +117,14 @@ export function resumeCleanUp(state: JobsState, entry: EntryContext, job: JobEnt
   const { failure } = job.journal.cleanUp;
   openCleanUp(state, entry, job, failure);
   requestCancel(state, entry, job, failure?.message ?? 'it was retried to finish cleaning up after its cancellation');
-  // The deadline is running, so the clean-up doesn't wait for other runs of its schedule.
-  if (job.waitReason === 'overlap') resumeJob(state, entry, job);
+  if (job.waitReason === 'overlap' && !awaitsTurnToCleanUp(state, job)) resumeJob(state, entry, job);
 }
 
 /** Opens the job's clean-up, and wakes a waiting job. An active attempt is asked to stop, and its end makes the job ready. */
 function interruptForCleanUp(state: JobsState, entry: EntryContext, job: JobEntry, reason: string): void {
   openCleanUp(state, entry, job);
   requestCancel(state, entry, job, reason);
+  if (awaitsTurnToCleanUp(state, job)) return cancelWaitingEntries(state, entry, job);
   if (job.waitReason === 'signal') noteWaitEnd(state, job, 'cancelled');
   if (job.state === 'waiting') resumeSuspended(state, entry, job);
   cancelWaitingEntries(state, entry, job);

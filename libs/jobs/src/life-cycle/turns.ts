@@ -4,7 +4,7 @@
 // line like a run that has not started (ADR 0075).
 import { isReplaced } from '../services/sweeps/replaced-jobs.js';
 import type { JobsState } from '../model/jobs-state.js';
-import { RUN_TURNS_LEVEL } from '../model/records/feature-levels.js';
+import { CLEAN_UP_TURNS_LEVEL, RUN_TURNS_LEVEL } from '../model/records/feature-levels.js';
 import { laneOf, maxRunningOf } from '../model/records/schedules/run-lanes.js';
 import type { RunLane } from '../model/records/schedules/run-lanes.js';
 import { letsRunsOverlap } from '../model/records/schedules/schedule.js';
@@ -31,6 +31,11 @@ export function mustAwaitTurn(state: JobsState, { firing }: JobEntry): boolean {
  */
 export function isRetryAwaitingTurn({ waitReason, retriedAtMs }: JobEntry): boolean {
   return waitReason === 'overlap' && retriedAtMs > 0;
+}
+
+/** Whether a retried run keeps its place in line when it has to clean up. The clean-up's clock stands still meanwhile. */
+export function awaitsTurnToCleanUp(state: JobsState, job: JobEntry): boolean {
+  return state.featureLevel >= CLEAN_UP_TURNS_LEVEL && isRetryAwaitingTurn(job);
 }
 
 /** Whether a run that has given up its turn may go on beside the others. With `allowAll`, only a backfill takes turns. */

@@ -1,4 +1,6 @@
 import { cancelUnfinished } from '../../life-cycle/cancel.js';
+import { endWait } from '../../life-cycle/end-wait.js';
+import { awaitsTurnToCleanUp } from '../../life-cycle/turns.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -72,6 +74,8 @@ function cancelWaiting(state: JobsState, entry: EntryContext, task: SweepTask, l
     const job = firstWaitingThrough(state, task, last);
     if (job === undefined) return;
     cancel(state, entry, task, job, budget);
+    // The new run waits for all runs that it replaces, so their clean-ups don't take turns.
+    if (job.state === 'waiting' && awaitsTurnToCleanUp(state, job)) endWait(state, entry, job);
   }
 }
 

@@ -1,4 +1,4 @@
-import { letsRunsOverlap, MAX_WAITING_FIRINGS, stepsOf } from '@synod/jobs';
+import { CLEAN_UP_TURNS_LEVEL, letsRunsOverlap, MAX_WAITING_FIRINGS, stepsOf } from '@synod/jobs';
 import type { JobEvent, JobId, JobSpec, OverlapPolicy, Task } from '@synod/jobs';
 import type { CountEvent } from '../../common/counts.js';
 import { expectThat } from '../../common/violation.js';
@@ -73,7 +73,7 @@ export class TurnChecker implements LogChecker {
     const scheduleId = this.scheduleIds.get(event.jobId);
     if (event.type === 'jobReopened' && scheduleId !== undefined) return this.add(event.jobId, scheduleId, 'retry', 1);
     const run = this.runs.get(event.jobId);
-    if (run !== undefined) this.follow(run, event, command);
+    if (run !== undefined) this.follow(run, event, command, entry);
   }
 
   learn({ timeMs, view }: ObservedEntry): void {
@@ -175,7 +175,7 @@ export class TurnChecker implements LogChecker {
     if (bound.length > 1) this.count('backfillRanSideBySide');
   }
 
-  private follow(run: Run, event: JobEvent, command: ObservedCommand | undefined): void {
+  private follow(run: Run, event: JobEvent, command: ObservedCommand | undefined, entry: ObservedEntry): void {
     const body = command?.body;
     switch (event.type) {
       case 'attemptAssigned':
@@ -189,9 +189,9 @@ export class TurnChecker implements LogChecker {
         if (!run.waits) return;
         // Retrying a run that waits for its first turn is how a user asks to start it beside the others.
         const isStartedByHand = run.kind !== 'retry' && body?.type === 'retryJob' && body.jobId === run.jobId;
-        // A retried run that is cancelled while it waits cleans up at once, if its earlier attempts have left work to undo.
         const cleansUp = run.kind === 'retry' && this.jobs.get(run.jobId).isCancelled;
-        if (isStartedByHand || cleansUp) run.limit = Infinity;
+        const cleansUpAtOnce = cleansUp && (entry.levelBefore < CLEAN_UP_TURNS_LEVEL || mayReplaceRuns(command));
+        if (isStartedByHand || cleansUpAtOnce) run.limit = Infinity;
         else this.checkTurn(run);
         if (run.kind === 'regular') this.count('firingWaitedForOthers');
         run.waits = false;
@@ -253,6 +253,13 @@ function mayGiveUpTurn(spec: JobSpec | undefined): boolean {
 function isForOtherDay(command: ObservedCommand | undefined): boolean {
   const body = command?.body;
   return body?.type === 'triggerSchedule' && body.date !== undefined && body.date !== body.today;
+}
+
+/** Whether a command fires a run, or goes on cancelling the runs that an earlier firing has replaced. */
+function mayReplaceRuns(command: ObservedCommand | undefined): boolean {
+  return (
+    command?.body.type === 'advanceTime' || command?.events.some(({ type }) => type === 'scheduleDecided') === true
+  );
 }
 
 function firesRegularRun(event: JobEvent, scheduleId: string, command: ObservedCommand): boolean {
