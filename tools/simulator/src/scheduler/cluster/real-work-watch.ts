@@ -14,7 +14,7 @@ const ORDERLY_TYPES: ReadonlySet<string> = new Set([
   'RANDOMBYTESREQUEST',
 ]);
 /** Matches a frame of Synod's code, as opposed to the test runner's. */
-const OWN_FRAME = /\/(apps|libs)\/[\w-]+\/src\/(?!.*real-work-watch\.ts)/;
+const OWN_FRAME = /\/(apps|libs|tools)\/[\w-]+\/src\/(?!.*real-work-watch\.ts)/;
 /** `gzipSync`, and the test runner when it loads a module, create resources too, but are done when they return. */
 const SYNCHRONOUS_FRAME = /\bsyncBufferWrapper|\brequireModule/;
 
