@@ -17,9 +17,7 @@ beforeEach(() => {
 });
 
 function trigger(fields: Partial<TriggerSchedule> = {}): JobId {
-  const events = driver.eventsOf(() =>
-    driver.command({ type: 'triggerSchedule', scheduleId, overlap: undefined, ...fields }),
-  );
+  const events = driver.eventsOf(() => driver.command({ type: 'triggerSchedule', scheduleId, ...fields }));
   return events.find((event) => event.type === 'jobSubmitted')?.jobId ?? '';
 }
 
