@@ -84,7 +84,7 @@ if (missing.length > 0) {
     const { store } = open('silent', 100);
     await store.putRecords([{ jobId: 'a', finishedAtMs: Date.now(), bytes: Buffer.from('record') }]);
     await store.getRecord('a');
-    for (const cache of caches) cache.freeze();
+    for (const cache of caches) await cache.freeze();
     try {
       expect(Buffer.from((await store.getRecord('a')) ?? []).toString()).toBe('record');
       expect(store.cacheProblem()).toContain('it does not answer in time');

@@ -38,7 +38,7 @@ if ('missing' in consul) {
           { url: running.url, prefix, requestTimeoutMs: REQUEST_TIMEOUT_MS, waitMs: 1_000 },
           modules,
         ),
-      outage: async () => running.freeze(),
+      outage: () => running.freeze(),
       recover: async () => running.thaw(),
       forget: async () => {
         await running.kill();
@@ -68,7 +68,7 @@ if ('missing' in zooKeeper) {
           { servers, chroot, sessionTimeoutMs: TTL_MS, requestTimeoutMs: REQUEST_TIMEOUT_MS },
           modules,
         ),
-      outage: async () => running.freeze(),
+      outage: () => running.freeze(),
       recover: async () => running.thaw(),
       forget: async () => {
         await running.wipe();

@@ -138,7 +138,7 @@ describeWithRedis('Sentinels with a password', () => {
     const frozen = await startSentinel(master.port);
     const down = await startSentinel(master.port);
     const healthy = await startSentinel(master.port);
-    frozen.freeze();
+    await frozen.freeze();
     await down.kill();
     const hosts = [frozen, down, healthy].map(({ port }) => `127.0.0.1:${String(port)}`);
     await expectWorks(`redis://${hosts.join(',')}?sentinel=main`);

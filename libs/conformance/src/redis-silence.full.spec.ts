@@ -109,7 +109,7 @@ describeWithRedis('a task store in Redis', () => {
     const store = open(sentinel.port, '?sentinel=main');
     await eventually(() => store.position());
 
-    master.freeze();
+    await master.freeze();
     const asking = setInterval(() => void store.position().catch(() => undefined), 200);
     cleanups.push(() => clearInterval(asking));
     await eventually(() => store.putRecords([aRecord('after')]));
@@ -141,7 +141,7 @@ describeWithRedis('a task store in Redis', () => {
     const store = open(master.port, '?cluster=yes');
     await eventually(() => store.position());
 
-    master.freeze();
+    await master.freeze();
     await expect(store.putRecords([aRecord('during')])).rejects.toThrow('no answer within 3000 ms');
     await replica.ask('CLUSTER FAILOVER TAKEOVER');
     await eventually(() => store.putRecords([aRecord('after')]));
@@ -181,7 +181,7 @@ describeWithRedis('a task store in Redis', () => {
     const server = await startRedis();
     const store = open(server.port);
     await eventually(() => store.position());
-    server.freeze();
+    await server.freeze();
     await expect(store.putRecords([aRecord('large', 32 * MIB)])).rejects.toThrow('no answer within');
     server.thaw();
     await eventually(async () => expect(await store.position()).toBe(''));

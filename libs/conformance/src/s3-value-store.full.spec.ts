@@ -67,7 +67,7 @@ if ('missing' in found) {
 
   test('an S3 server that hangs makes the store unavailable', async () => {
     const store = await open({ timeoutMs: 200 });
-    server.freeze();
+    await server.freeze();
     try {
       await expect(buffer(store.read('a/1'))).rejects.toMatchObject({ code: 'unavailable' });
     } finally {

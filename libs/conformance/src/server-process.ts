@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { HANG_LIMIT_MS } from '@synod/testkit';
@@ -57,8 +57,12 @@ export abstract class ServerProcess {
   }
 
   /** Suspends the server, which keeps its connections open but stops responding. */
-  freeze(): void {
-    this.child?.kill('SIGSTOP');
+  async freeze(): Promise<void> {
+    const { child } = this;
+    if (child?.pid === undefined) return;
+    child.kill('SIGSTOP');
+    // The signal takes effect when one thread gets to handle it, and the other threads may answer requests until then.
+    while (hasRunningThread(child.pid)) await pause(1);
   }
 
   thaw(): void {
@@ -74,4 +78,15 @@ export abstract class ServerProcess {
     child.kill('SIGKILL');
     await ended;
   }
+}
+
+function hasRunningThread(pid: number): boolean {
+  return readdirSync(`/proc/${pid}/task`).some((thread) => {
+    try {
+      return !/^State:\s+[TZ]/m.test(readFileSync(`/proc/${pid}/task/${thread}/status`, 'utf8'));
+    } catch {
+      // The thread has exited since it was listed.
+      return false;
+    }
+  });
 }

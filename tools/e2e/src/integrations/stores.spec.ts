@@ -84,7 +84,7 @@ describeWithServers('cluster (3 coordinators) with Redis, memcached and ZooKeepe
   it('while Redis is silent, the status names it and jobs are listed; afterwards it gets what it missed', async () => {
     const { client } = cluster;
     const before = await inRedis();
-    redis.freeze();
+    await redis.freeze();
     try {
       const { jobId } = await client.submit({ handler: { handler: 'nobody' }, queue: 'silence' });
       await client.cancel(jobId);

@@ -191,7 +191,7 @@ if ('missing' in found) process.stderr.write(`skipped: outages of the value stor
     const leader = await cluster.leader();
 
     // The leader's deletions hang in the frozen server, so the kill certainly comes in the middle of them.
-    server.freeze();
+    await server.freeze();
     for (const jobId of removed) await cluster.client.cancel(jobId);
     await until('the removed values to expire', async () => {
       const { values = Infinity } = (await cluster.status()).valueStore ?? {};
