@@ -6,12 +6,13 @@ import type { JobId } from '../model/records/jobs/job.js';
 import { aScheduleSpec, anEnd } from '../testing/machine.spec-support.js';
 
 const CLEAN_UP_TIMEOUT_MS = 1_000;
+const SLICE = 2;
 const scheduleId = 'nightly';
 
 let driver: RetryDriver;
 
 beforeEach(() => {
-  driver = new RetryDriver();
+  driver = new RetryDriver({ maxJobsPerSlice: SLICE });
   const spec = aScheduleSpec({ job: aHandlerJob({ cleanUpTimeoutMs: CLEAN_UP_TIMEOUT_MS }) });
   driver.command({ type: 'setSchedule', scheduleId, spec, paused: false });
 });
@@ -21,10 +22,20 @@ function trigger(fields: Partial<TriggerSchedule> = {}): JobId {
   return events.find((event) => event.type === 'jobSubmitted')?.jobId ?? '';
 }
 
+function triggerForOtherDay(overlap: TriggerSchedule['overlap']): JobId {
+  return trigger({ overlap, date: '2020-01-01', today: '2020-01-02' });
+}
+
+/** Returns a run that has failed after a step. */
+function failedRun(): JobId {
+  const jobId = trigger();
+  driver.attempt(jobId, 'failed', step('book'));
+  return jobId;
+}
+
 /** Returns a retried run that has work to undo, and the regular run whose end it waits for. */
 function retriedBehindRegularRun(): { retried: JobId; regular: JobId } {
-  const retried = trigger();
-  driver.attempt(retried, 'failed', step('book'));
+  const retried = failedRun();
   const regular = trigger();
   driver.retry(retried);
   return { retried, regular };
@@ -70,9 +81,63 @@ it("a forced cancellation ends a clean-up's wait for its turn", () => {
   expect(statusOf(retried)).toBe('cancelled, clean-up aborted');
 });
 
-it('a waiting run that cancelOther replaces cleans up at once, before the new run', () => {
-  const { retried } = retriedBehindRegularRun();
-  const replacement = trigger({ overlap: 'cancelOther', date: '2020-01-01', today: '2020-01-02' });
+it('a waiting run that cancelOther replaces cleans up after the regular run, and before the new run', () => {
+  const { retried, regular } = retriedBehindRegularRun();
+  const replacement = triggerForOtherDay('cancelOther');
+  driver.advance(1);
+  expect(statusOf(retried)).toBe('overlap, clean-up running');
+
+  driver.attempt(regular, 'succeeded');
   expect(statusOf(retried)).toBe('ready, clean-up running');
   expect(statusOf(replacement)).toBe('overlap, clean-up none');
+  driver.attempt(retried, 'failed');
+  expect(statusOf(replacement)).toBe('ready, clean-up none');
 });
+
+it("terminateOther ends a clean-up's wait for its turn", () => {
+  const { retried } = retriedBehindRegularRun();
+  driver.cancel(retried);
+  triggerForOtherDay('terminateOther');
+  expect(statusOf(retried)).toBe('cancelled, clean-up aborted');
+});
+
+it('replaced runs that a sweep cancels in several slices clean up one at a time, once the sweep is over', () => {
+  const retried = Array.from({ length: 3 * SLICE }, failedRun);
+  const regular = trigger();
+  for (const jobId of retried) driver.retry(jobId);
+  const replacement = triggerForOtherDay('cancelOther');
+  driver.attempt(regular, 'succeeded');
+  for (let slice = 0; slice < retried.length; slice++) driver.advance(1);
+
+  for (const [index, jobId] of retried.entries()) {
+    const [first, ...others] = retried.slice(index).map(statusOf);
+    expect(first).toBe('ready, clean-up running');
+    expect(others.filter((status) => status !== 'overlap, clean-up running')).toEqual([]);
+    driver.attempt(jobId, 'failed');
+  }
+  expect(statusOf(replacement)).toBe('ready, clean-up none');
+});
+
+it.each(['turn', 'called job'])(
+  'a clean-up waits for its turn and its called job, when the %s comes first',
+  (first) => {
+    const retried = trigger();
+    const [calledId = ''] = driver.callAndWait(driver.assign(retried, 'w'), [aHandlerJob()]);
+    driver.attempt(calledId, 'failed');
+    driver.attempt(retried, 'failed');
+    const regular = trigger();
+    driver.retry(retried);
+    const called = driver.assign(calledId, 'w');
+    driver.cancel(retried);
+    expect(driver.job(retried).journal?.cleanUp?.awaitsCalledJobs).toBe(true);
+
+    const endRegularRun = () => driver.attempt(regular, 'succeeded');
+    const endCalledJob = () => driver.finish('w', called, anEnd('cancelled'));
+    const [endFirst, endSecond] = first === 'turn' ? [endRegularRun, endCalledJob] : [endCalledJob, endRegularRun];
+    endFirst();
+    driver.advance(2 * CLEAN_UP_TIMEOUT_MS);
+    expect(statusOf(retried)).toBe(`${first === 'turn' ? 'call' : 'overlap'}, clean-up running`);
+    endSecond();
+    expect(statusOf(retried)).toBe('ready, clean-up running');
+  },
+);

@@ -1,13 +1,13 @@
-import { cancelUnfinished } from '../../life-cycle/cancel.js';
-import { endWait } from '../../life-cycle/end-wait.js';
-import { awaitsTurnToCleanUp } from '../../life-cycle/turns.js';
+import { cancelUnfinished, isCancelNeeded } from '../../life-cycle/cancel.js';
+import { beginNextRuns } from '../../life-cycle/next-runs.js';
 import type { EntryContext } from '../../model/entry-context.js';
-import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
+import { CLEAN_UP_TURNS_LEVEL, SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobOrder } from '../../model/storage/ordered-jobs.js';
+import { keyOfId } from '../../model/storage/job-list.js';
 import { joinRanges, rangeOf, visitSlice } from '../../model/storage/job-range.js';
 import { saveProgress, sliceSize } from '../../services/sweeps/progress.js';
 import { sweepKey } from '../../model/records/jobs/sweep.js';
@@ -59,8 +59,10 @@ export function endOthersSlice(state: JobsState, entry: EntryContext, task: Swee
   const { last } = range;
   cancelWaiting(state, entry, task, last, budget);
   const remaining = cancelActive(state, entry, task, range, budget);
-  const hasWaiting = firstWaitingThrough(state, task, last) !== undefined;
+  const hasWaiting = nextToCancel(state, task, last) !== undefined;
   saveProgress(state, task, remaining ?? (hasWaiting ? { first: last, last } : undefined));
+  // The sweep has held back the replaced runs that wait for their turn to clean up.
+  if (state.featureLevel >= CLEAN_UP_TURNS_LEVEL) beginNextRuns(state, entry, task.name);
 }
 
 function rangeOfUnfinished({ schedules, jobs }: JobsState, { name, lane }: SweepTask): JobRange | undefined {
@@ -70,12 +72,11 @@ function rangeOfUnfinished({ schedules, jobs }: JobsState, { name, lane }: Sweep
 
 /** Cancels the waiting jobs up to `last`, oldest first, until the budget is spent. */
 function cancelWaiting(state: JobsState, entry: EntryContext, task: SweepTask, last: JobOrder, budget: WorkBudget) {
+  let job: JobEntry | undefined;
   while (!budget.isSpent) {
-    const job = firstWaitingThrough(state, task, last);
+    job = nextToCancel(state, task, last, job);
     if (job === undefined) return;
     cancel(state, entry, task, job, budget);
-    // The new run waits for all runs that it replaces, so their clean-ups don't take turns.
-    if (job.state === 'waiting' && awaitsTurnToCleanUp(state, job)) endWait(state, entry, job);
   }
 }
 
@@ -98,7 +99,15 @@ function cancel(state: JobsState, entry: EntryContext, task: SweepTask, job: Job
   budget.spend(job, () => cancelUnfinished(state, entry, job, REASON, task.action === 'terminate'));
 }
 
-function firstWaitingThrough(state: JobsState, { name, lane }: SweepTask, last: JobOrder): JobEntry | undefined {
-  const job = state.schedules.firstWaiting(name, lane);
-  return job === undefined || isOlder(last, job) ? undefined : job;
+/**
+ * Returns the oldest waiting job between `from` and `last` that has yet to be cancelled. A cancelled run keeps waiting
+ * if it needs its turn to clean up.
+ */
+function nextToCancel(state: JobsState, task: SweepTask, last: JobOrder, from?: JobOrder): JobEntry | undefined {
+  for (const handle of state.schedules.waiting(task.name, task.lane).ascending(from && keyOfId(from))) {
+    const job = state.jobs.store.load(handle);
+    if (isOlder(last, job)) return undefined;
+    if (isCancelNeeded(job, task.action === 'terminate')) return job;
+  }
+  return undefined;
 }

@@ -190,7 +190,7 @@ export class TurnChecker implements LogChecker {
         // Retrying a run that waits for its first turn is how a user asks to start it beside the others.
         const isStartedByHand = run.kind !== 'retry' && body?.type === 'retryJob' && body.jobId === run.jobId;
         const cleansUp = run.kind === 'retry' && this.jobs.get(run.jobId).isCancelled;
-        const cleansUpAtOnce = cleansUp && (entry.levelBefore < CLEAN_UP_TURNS_LEVEL || mayReplaceRuns(command));
+        const cleansUpAtOnce = cleansUp && entry.levelBefore < CLEAN_UP_TURNS_LEVEL;
         if (isStartedByHand || cleansUpAtOnce) run.limit = Infinity;
         else this.checkTurn(run);
         if (run.kind === 'regular') this.count('firingWaitedForOthers');
@@ -253,13 +253,6 @@ function mayGiveUpTurn(spec: JobSpec | undefined): boolean {
 function isForOtherDay(command: ObservedCommand | undefined): boolean {
   const body = command?.body;
   return body?.type === 'triggerSchedule' && body.date !== undefined && body.date !== body.today;
-}
-
-/** Whether a command fires a run, or goes on cancelling the runs that an earlier firing has replaced. */
-function mayReplaceRuns(command: ObservedCommand | undefined): boolean {
-  return (
-    command?.body.type === 'advanceTime' || command?.events.some(({ type }) => type === 'scheduleDecided') === true
-  );
 }
 
 function firesRegularRun(event: JobEvent, scheduleId: string, command: ObservedCommand): boolean {
