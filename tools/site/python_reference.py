@@ -2,6 +2,7 @@
 
 import sys
 from pathlib import Path
+from typing import is_typeddict
 
 import django
 import pdoc
@@ -27,6 +28,12 @@ def load_modules():
     # The package imports its client on first use, and pdoc sees only the names that it has already.
     vars(synod).update({name: getattr(synod, name) for name in synod.__all__})
     return {name: pdoc.doc.Module.from_name(name) for name in MODULES}
+
+
+def hide_dict_methods(cls):
+    """pdoc gives a TypedDict the methods of dict, and then takes a key such as `items` for the method."""
+    if is_typeddict(cls.obj):
+        cls._member_objects = dict.fromkeys(cls.obj.__annotations__, pdoc.doc_types.empty)
 
 
 def show_inherited_members(cls):
@@ -66,6 +73,7 @@ def main(folder, base, version):
     modules = load_modules()
     for module in modules.values():
         for cls in module.classes:
+            hide_dict_methods(cls)
             show_inherited_members(cls)
     for name in ["Client", "AsyncClient"]:
         show_resources(modules["synod"].members[name])
