@@ -15,7 +15,8 @@ interface BillOfMaterials {
   readonly dependencies: readonly { readonly ref: string; readonly dependsOn: readonly string[] }[];
 }
 
-jest.setTimeout(20 * 60_000);
+// One hook installs all packages and builds a whole release, beside three other spec files.
+jest.setTimeout(45 * 60_000);
 
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 const kubernetes = findProgram('kubernetes.mjs');
