@@ -9,7 +9,7 @@ simulator, a test, a scenario. The working tree is never touched.
 
   --only LIST      only these pitfalls or mutants, by name
   --seeds N        the most simulator seeds per mutant, starting at seed 1 (default 500)
-  --jobs N         mutants at a time (default: half of the processors)
+  --jobs N         mutants at a time (default: the number of processors)
   --json FILE      also write the report to FILE as JSON
   --markdown FILE  write the table to FILE: between its marks <!-- mutants:begin --> and <!-- mutants:end -->, or as a new file
   --anchors        only check that every mutant still matches the source
@@ -25,7 +25,7 @@ export function parseOptions(argv) {
     options: {
       only: { type: 'string' },
       seeds: { type: 'string', default: '500' },
-      jobs: { type: 'string', default: String(Math.max(1, Math.floor(availableParallelism() / 2))) },
+      jobs: { type: 'string', default: String(availableParallelism()) },
       json: { type: 'string' },
       markdown: { type: 'string' },
       anchors: { type: 'boolean', default: false },
