@@ -144,6 +144,7 @@ if (missing !== undefined) process.stderr.write(`skipped: a cluster of our image
         '--name=c9',
         imageOf('coordinator'),
         '--id=c9',
+        '--access=open',
         `--listen=${address}`,
         `--initial-members=c9=${address}`,
       );

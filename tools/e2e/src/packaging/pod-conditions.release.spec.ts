@@ -41,6 +41,7 @@ const parentGroup = `/sys/fs/cgroup/memory${ownGroup}`;
       `--listen=[::]:${PORTS[id]}`,
       `--advertise=[::1]:${PORTS[id]}`,
       `--initial-members=${members.join()}`,
+      '--access=open',
     ]);
   }
 

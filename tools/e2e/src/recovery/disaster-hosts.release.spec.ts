@@ -25,7 +25,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       await hosts.close();
     });
 
-    const first = commandOf(DEPLOYMENT, 'node synod-coordinator-*/main.cjs --id c1').replaceAll(/ --tls-\S+ \S+/g, '');
+    const secured = commandOf(DEPLOYMENT, 'node synod-coordinator-*/main.cjs --id c1');
+    const first = `${secured.replaceAll(/ --tls-\S+ \S+/g, '')} --access open`;
     const start = (host: string, id: string, command = first) =>
       hosts.start(host, command.replace('--id c1', `--id ${id}`).replace('--advertise a', `--advertise ${host}`));
     const startAgain = (host: string, id: string) => start(host, id, first.replace(/ --initial-members \S+/, ''));
@@ -104,7 +105,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       await servesAgain();
       await hosts.crash('a', 'b', 'c');
       hosts.rename('a', 'd');
-      const restore = commandOf(DISASTER, 'synod cluster restore');
+      const restore = `${commandOf(DISASTER, 'synod cluster restore')} --access open`;
       await hosts.start('d', restore);
       expect(await hosts.run('synod cluster status')).toContain('restored from a backup');
       const found = await Promise.all(backedUp.map((jobId) => client.get(jobId)));
