@@ -19,6 +19,7 @@ const BASE_PACKAGES = [
   'e2fsprogs',
   'iproute2',
   'kmod',
+  'libatomic1',
   'libstdc++6',
   'linux-image-cloud-amd64',
   'procps',

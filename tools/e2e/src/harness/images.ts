@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { BUSYBOX_IMAGE } from './podman.js';
 import type { TestPodman } from './podman.js';
 import { ROOT } from './processes.js';
@@ -57,7 +57,11 @@ function writeBaseContext(context: string): void {
   for (const [name, path] of programs) copy(path, `/usr/bin/${name}`);
   const libc = [...libraries].find((path) => path.endsWith('/libc.so.6')) ?? '';
   for (const name of NATIVE_MODULE_LIBRARIES) libraries.add(join(dirname(libc), name));
-  for (const path of libraries) if (existsSync(path)) copy(path);
+  // Programs name their loader by its path. The other libraries go beside libc, because the image has no ld.so.conf.
+  for (const path of [...libraries].filter(existsSync)) {
+    const name = basename(path);
+    copy(path, name.startsWith('ld-') ? path : join(dirname(libc), name));
+  }
   const npm = join(context, 'root/usr/bin/npm');
   writeFileSync(npm, '#!/bin/sh\n');
   chmodSync(npm, 0o755);
