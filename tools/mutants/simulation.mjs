@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { NATIVE_PACKAGES } from '../build/bundle-assets.mjs';
 import { ROOT } from '../lib/workspace.mjs';
+import { replaceFiles } from './replace-files.cjs';
 
 /**
  * How long the simulation of one random seed may take before it is assumed to loop forever. The slowest world needs
@@ -42,24 +43,6 @@ export async function bundleSimulation(world, files, folder) {
 function driverOf(world) {
   if (world === 'consensus') return world;
   return world.endsWith('fuzzer') ? 'fuzzer' : 'scheduler';
-}
-
-/**
- * Returns an esbuild plugin that substitutes source files. `files` maps a file's path to the text that is bundled
- * instead of the file's content.
- */
-function replaceFiles(files, loaded) {
-  return {
-    name: 'mutant',
-    setup(plugins) {
-      plugins.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        const contents = files[path];
-        if (contents === undefined) return undefined;
-        loaded.add(path);
-        return { contents, loader: 'ts' };
-      });
-    },
-  };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildSync } from 'esbuild';
+import { build } from 'esbuild';
 import {
   contentsOf,
   digestsOf,
@@ -27,9 +27,9 @@ if (!canTrace) process.stderr.write('skipped: strace is missing or not allowed, 
 (canTrace ? describe : describe.skip)('a conversion in a traced process', () => {
   const program = join(newDirectory(), 'child.cjs');
 
-  beforeAll(() => {
+  beforeAll(async () => {
     const entryPoints = [join(__dirname, 'child-program.spec-support.ts')];
-    buildSync({ entryPoints, bundle: true, platform: 'node', external: ['lmdb'], outfile: program });
+    await build({ entryPoints, bundle: true, platform: 'node', external: ['lmdb'], outfile: program });
   });
 
   function migrateTraced(directory: string, options: readonly string[]) {

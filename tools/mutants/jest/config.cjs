@@ -7,6 +7,7 @@ const project = require(join(process.env.SYNOD_MUTANT_PROJECT, 'jest.config.cjs'
 module.exports = {
   ...project,
   cacheDirectory: process.env.SYNOD_MUTANT_CACHE,
+  moduleNameMapper: { ...project.moduleNameMapper, '^esbuild$': join(__dirname, 'esbuild.cjs') },
   reporters: [join(__dirname, 'reporter.cjs')],
   testSequencer: join(__dirname, 'sequencer.cjs'),
   transform: Object.fromEntries(
