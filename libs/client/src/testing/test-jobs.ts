@@ -47,7 +47,7 @@ import { copyOfEntry, TestJournal } from './journals/test-journal.js';
 import { TestJournals } from './journals/test-journals.js';
 import { readRequest } from './read-request.js';
 import { receivedSpec } from './received-spec.js';
-import { competesForKey, ReservedKeys, reservesKey } from './reserved-keys.js';
+import { competesForKey, keyOf, ReservedKeys, reservesKey } from './reserved-keys.js';
 import { missesItsStart } from './test-expiry.js';
 import { matches } from './test-filters.js';
 import { awaitsTurn, checkKeyForRetry, isKeyBusy, nextAfterRound, shareKey, waitForKey } from './shared-keys.js';
@@ -100,6 +100,8 @@ export class TestJobs {
     resumeIfDue: (found) => this.journals.resumeIfDue(found),
   });
   private readonly jobs = new Map<string, TestJob>();
+  /** The ids of the jobs that were submitted with each queue and unique key, oldest first. */
+  private readonly idsByKey = new Map<string, string[]>();
   private readonly runner: AttemptRunner;
   private readonly parents = new TestParents({
     add: (spec) => this.find(this.add(spec)),
@@ -431,14 +433,8 @@ export class TestJobs {
   /** Returns the unfinished jobs that have the spec's queue and unique key. */
   private withKeyOf(given: WireJobSpec): readonly TestJob[] {
     if (!competesForKey(given)) return [];
-    const { queue, uniqueKey } = given;
-    return [...this.jobs.values()].filter(
-      ({ spec, job }) =>
-        competesForKey(spec) &&
-        spec.uniqueKey === uniqueKey &&
-        spec.queue === (queue || 'default') &&
-        job.finishedAtMs === undefined,
-    );
+    const jobs = this.idsByKey.get(keyOf(given))?.flatMap((jobId) => this.jobs.get(jobId) ?? []) ?? [];
+    return jobs.filter(({ job }) => job.finishedAtMs === undefined);
   }
 
   /** Returns the job that the spec is a duplicate of. */
@@ -483,6 +479,7 @@ export class TestJobs {
     };
     const journal = new TestJournal();
     this.jobs.set(jobId, { spec, job, journal, signalKeys: new Set(), failedAttempts: 0, snoozes: 0, ...pendingEnd() });
+    if (competesForKey(spec)) this.idsByKey.set(keyOf(spec), [...(this.idsByKey.get(keyOf(spec)) ?? []), jobId]);
     takeLimitKey(this.find(jobId));
     return jobId;
   }
