@@ -17,20 +17,25 @@ export function turnReason(view: JobsView, job: JobRecord): PendingReason {
 }
 
 function remedyOf(view: JobsView, job: JobRecord, scheduleId: string, [firstId]: readonly string[]): string {
-  // A second retry doesn't start a run that has been retried already, and no retry starts a run that is under way.
-  const remedy =
-    job.retriedAtMs || job.state === 'running'
-      ? 'wait for it'
-      : `wait for it, or start this one beside it: synod job retry ${job.jobId}`;
+  const remedy = ownRemedyOf(job);
   const first = firstId === undefined ? undefined : view.job(firstId);
   const isBehindRegularRun = laneOf(job) === 'makeUp' && first !== undefined && laneOf(first) === 'regular';
-  return isBehindRegularRun ? `${remedy}; if regular runs leave no gap: synod schedule pause ${scheduleId}` : remedy;
+  const mayPause = isBehindRegularRun && view.schedule(scheduleId) !== undefined;
+  return mayPause ? `${remedy}; if regular runs leave no gap: synod schedule pause ${scheduleId}` : remedy;
+}
+
+function ownRemedyOf({ jobId, journal, retriedAtMs, state }: JobRecord): string {
+  if (journal?.cleanUp !== undefined) return `wait for it, or give up its clean-up: synod job cancel ${jobId} --force`;
+  // A second retry doesn't start a run that has been retried already, and no retry starts a run that is under way.
+  if (retriedAtMs || state === 'running') return 'wait for it';
+  return `wait for it, or start this one beside it: synod job retry ${jobId}`;
 }
 
 function ruleOf(view: JobsView, job: JobRecord, scheduleId: string): string {
   const maxRunning = maxRunningOf(job);
   const allowsOverlap = letsRunsOverlap(view.schedule(scheduleId)?.spec.overlap);
   if (maxRunning > 1) return `its backfill of ${scheduleId} runs up to ${maxRunning} jobs at a time`;
+  if (allowsOverlap && job.retriedAtMs) return `it was retried while ${scheduleId} ran one job at a time`;
   if (allowsOverlap && laneOf(job) === 'makeUp') return `its backfill of ${scheduleId} runs one job at a time`;
   return `its schedule ${scheduleId} runs one job at a time`;
 }
