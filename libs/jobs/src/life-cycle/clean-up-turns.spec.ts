@@ -3,6 +3,7 @@ import { aSleep } from '../features/durable-steps/journals.spec-support.js';
 import { RetryDriver, step } from '../features/durable-steps/retry/journal-retry.spec-support.js';
 import type { TriggerSchedule } from '../model/commands/commands.js';
 import type { JobId } from '../model/records/jobs/job.js';
+import type { OverlapPolicy } from '../model/records/schedules/schedule.js';
 import { aScheduleSpec, anEnd } from '../testing/machine.spec-support.js';
 
 const CLEAN_UP_TIMEOUT_MS = 1_000;
@@ -22,7 +23,7 @@ function trigger(fields: Partial<TriggerSchedule> = {}): JobId {
   return events.find((event) => event.type === 'jobSubmitted')?.jobId ?? '';
 }
 
-function triggerForOtherDay(overlap: TriggerSchedule['overlap']): JobId {
+function triggerForOtherDay(overlap: OverlapPolicy): JobId {
   return trigger({ overlap, date: '2020-01-01', today: '2020-01-02' });
 }
 
