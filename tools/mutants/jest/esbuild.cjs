@@ -1,4 +1,5 @@
 // Stands in for esbuild, so that a program that a spec bundles for a child process contains the mutant too.
+// The spec must call `build`, because `buildSync` takes no plugins.
 const { readFileSync } = require('node:fs');
 const esbuild = require('esbuild/lib/main.js');
 const { replaceFiles } = require('../replace-files.cjs');

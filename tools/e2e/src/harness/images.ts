@@ -57,7 +57,8 @@ function writeBaseContext(context: string): void {
   for (const [name, path] of programs) copy(path, `/usr/bin/${name}`);
   const libc = [...libraries].find((path) => path.endsWith('/libc.so.6')) ?? '';
   for (const name of NATIVE_MODULE_LIBRARIES) libraries.add(join(dirname(libc), name));
-  // Programs name their loader by its path. The other libraries go beside libc, because the image has no ld.so.conf.
+  // The dynamic loader keeps its path, which is fixed in each program. The other libraries go into libc's folder,
+  // because the image has no ld.so.conf that would name other folders.
   for (const path of [...libraries].filter(existsSync)) {
     const name = basename(path);
     copy(path, name.startsWith('ld-') ? path : join(dirname(libc), name));

@@ -15,7 +15,7 @@ interface BillOfMaterials {
   readonly dependencies: readonly { readonly ref: string; readonly dependsOn: readonly string[] }[];
 }
 
-// One hook installs all packages and builds a whole release, beside three other spec files.
+// The first `beforeAll` installs all packages and builds a whole release, while other spec files share the processors.
 jest.setTimeout(45 * 60_000);
 
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };

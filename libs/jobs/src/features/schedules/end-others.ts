@@ -61,7 +61,7 @@ export function endOthersSlice(state: JobsState, entry: EntryContext, task: Swee
   const remaining = cancelActive(state, entry, task, range, budget);
   const hasWaiting = nextToCancel(state, task, last) !== undefined;
   saveProgress(state, task, remaining ?? (hasWaiting ? { first: last, last } : undefined));
-  // The sweep has held back the replaced runs that wait for their turn to clean up.
+  // A replaced run that waits to clean up can't start while the sweep lasts, so start the next run if the sweep is over.
   if (state.featureLevel >= CLEAN_UP_TURNS_LEVEL) beginNextRuns(state, entry, task.name);
 }
 
