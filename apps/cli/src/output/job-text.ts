@@ -246,6 +246,7 @@ function waitText({ spec, waitReason, waitsUntilMs, failedAttempts }: Job): stri
   if (waitReason === 'overlap') return 'earlier jobs of its schedule';
   if (waitReason === 'valueStore') return 'the value store, which is unavailable or full';
   if (waitReason === 'stepFull') return 'a free place in its step';
+  if (waitReason === 'caller') return 'its retried caller to start';
   if (waitReason === 'uniqueKey') return 'the started job with its unique key';
   const texts = {
     delay: 'its time',

@@ -846,6 +846,7 @@ export interface Job {
     | 'stoppedHandler'
     | 'select'
     | 'stepFull'
+    | 'caller'
     | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule

@@ -37,6 +37,11 @@ export function waitForUniqueKey(state: JobsState, entry: EntryContext, job: Job
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'uniqueKey', untilMs: 0 });
 }
 
+export function waitForCaller(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  state.jobs.waitForCaller(job);
+  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'caller', untilMs: 0 });
+}
+
 /** Makes a ready item wait until its step gives it a place. */
 export function waitForPlace(state: JobsState, entry: EntryContext, job: JobEntry): void {
   entry.transitions?.note(job, 'blocked');

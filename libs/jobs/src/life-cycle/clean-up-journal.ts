@@ -11,6 +11,7 @@ import { replaceJournal, resetTries } from './replace-journal.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import { FULL_CLEAN_UPS_LEVEL, STOPPED_HANDLERS_LEVEL } from '../model/records/feature-levels.js';
 import { newCleanUpClock } from './clean-up-clock.js';
+import { noteResumedCaller } from './resumed-callers.js';
 
 const MAX_FAILURE_CHARACTERS = 1_000;
 
@@ -74,6 +75,7 @@ export function suspendOnStoppingCall(state: JobsState, entry: EntryContext, job
   if (journal?.waitsFor === call.name) return true;
   state.jobs.suspend(job, call.name, 'call', 0);
   state.parents.childSuspended(job);
+  noteResumedCaller(entry, job);
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'call', untilMs: 0 });
   return true;
 }

@@ -128,6 +128,8 @@ it.each(['turn', 'called job'])(
     driver.attempt(retried, 'failed');
     const regular = trigger();
     driver.retry(retried);
+    // A retry of the called job itself starts it before its caller's turn.
+    driver.retry(calledId);
     const called = driver.assign(calledId, 'w');
     driver.cancel(retried);
     expect(driver.job(retried).journal?.cleanUp?.awaitsCalledJobs).toBe(true);

@@ -10,6 +10,7 @@ import { waitForDelay, waitForUniqueKey } from './begin-wait.js';
 import { stopCleanUpClock } from './clean-up-clock.js';
 import { openCleanUp, suspendOnStoppingCall } from './clean-up-journal.js';
 import { resumeStartDeadlines, waitForStoppedHandlers } from './stopped-handlers.js';
+import { noteResumedCaller } from './resumed-callers.js';
 import { restartStartTimeout } from './turns.js';
 
 /** The reason for making a job ready. It selects the job's row in {@link READY_CHECKS}. */
@@ -62,6 +63,7 @@ export function makeReady(state: JobsState, entry: EntryContext, job: JobEntry, 
   // A retried job has been ready since it left the finished jobs.
   else if (job.state !== 'ready') state.jobs.move(job, 'ready');
   if (hasCleanUp) stopCleanUpClock(state, entry, job);
+  noteResumedCaller(entry, job);
   return true;
 }
 

@@ -6,7 +6,7 @@ import { notBeforeMs } from '../model/records/jobs/job-times.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { hasChildren } from '../model/tables/jobs/parents.js';
 import { renewAliases } from './aliases.js';
-import { waitForTurn } from './begin-wait.js';
+import { waitForCaller, waitForTurn } from './begin-wait.js';
 import { makeReady } from './make-ready.js';
 import { redefineJob } from './redefine-job.js';
 import { renewReservations } from './reserved-keys.js';
@@ -15,11 +15,16 @@ import type { ChildSelection } from './retry-selection.js';
 import { noteOvertaking } from './stopped-handlers.js';
 import { mustAwaitTurn } from './turns.js';
 
+export interface Reopening extends ChildSelection {
+  /** True for a called job whose retried caller has to wait. */
+  readonly awaitsCaller?: boolean;
+}
+
 /**
- * Makes a finished job ready again, or wait for its turn if it is a run of a schedule. Attempt numbers continue, and the
- * failure counts are reset.
+ * Makes a finished job ready again, or wait for its turn or its caller. Attempt numbers continue, and the failure counts
+ * are reset.
  */
-export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
+export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, reopening: Reopening = {}): void {
   entry.transitions?.note(job, 'retry');
   const awaitsTurn = mustAwaitTurn(state, job);
   job.renewRepairSlot(entry.slot);
@@ -30,12 +35,14 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   renewAliases(state, job);
   if (state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
   if (job.part === undefined) state.bundles.retain(job.spec);
-  if (hasChildren(job)) resetChildren(job.spec, job.parts, children);
+  if (hasChildren(job)) resetChildren(job.spec, job.parts, reopening);
   emitJobEvent(entry, job, { type: 'jobReopened', jobId: job.jobId });
   if (awaitsTurn) {
     if (hasChildren(job)) job.parts.startedAtMs = 0;
     waitForTurn(state, entry, job);
     dropDelay(state, entry, job);
+  } else if (reopening.awaitsCaller) {
+    waitForCaller(state, entry, job);
   } else {
     makeReady(state, entry, job, 'retry');
     // A retried workflow or array counts as started, so it can't wait as a pending job of its unique key does.

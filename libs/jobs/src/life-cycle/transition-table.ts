@@ -209,7 +209,12 @@ const RETRIES: readonly TransitionRow[] = [
     to: 'cleaningUpAfterFailure',
     when: 'it resumes an unfinished clean-up that had begun to undo its work',
   },
-  { from: FINISHED, on: ['retry'], to: 'waiting', when: 'it awaits its turn, or a unique key that it shares' },
+  {
+    from: FINISHED,
+    on: ['retry'],
+    to: 'waiting',
+    when: 'it awaits its turn, a unique key that it shares, or its caller',
+  },
   { from: FINISHED, on: ['retry'], to: 'parentRunning', when: 'it is a parent' },
   { from: FINISHED, on: ['retry'], to: 'ready' },
 ];

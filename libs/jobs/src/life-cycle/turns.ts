@@ -33,9 +33,12 @@ export function isRetryAwaitingTurn({ waitReason, retriedAtMs }: JobEntry): bool
   return waitReason === 'overlap' && retriedAtMs > 0;
 }
 
-/** Whether a retried run keeps its place in line when it has to clean up. The clean-up's clock stands still meanwhile. */
+/**
+ * Whether a retried run, or a called job that waits for its retried caller, keeps waiting when it has to clean up. The
+ * clean-up's clock stands still meanwhile.
+ */
 export function awaitsTurnToCleanUp(state: JobsState, job: JobEntry): boolean {
-  return state.featureLevel >= CLEAN_UP_TURNS_LEVEL && isRetryAwaitingTurn(job);
+  return job.waitReason === 'caller' || (state.featureLevel >= CLEAN_UP_TURNS_LEVEL && isRetryAwaitingTurn(job));
 }
 
 /** Whether a run that has given up its turn may go on beside the others. With `allowAll`, only a backfill takes turns. */

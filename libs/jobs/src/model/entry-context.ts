@@ -84,6 +84,8 @@ export interface EntryContext {
   finishedInCalls?: JobEntry[] | undefined;
   /** The unfinished jobs that have given up their calls in the current command, with the journals that list the calls. */
   abandonedCalls?: { readonly caller: JobEntry; readonly journal: Journal }[] | undefined;
+  /** The jobs that may go on since the current command, and whose called jobs may be waiting for that. */
+  resumedCallers?: JobEntry[] | undefined;
   /** True while a firing cancels the runs that it replaces. The turn that they give up is kept for that firing. */
   isReplacingRuns?: boolean;
   /** The workers that the leader proposed for jobs that this log entry created, by job id. Absent if there are none. */

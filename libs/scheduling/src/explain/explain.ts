@@ -13,7 +13,7 @@ import { slotReason } from './slot-reason.js';
 import { snoozeReason } from './snooze-reason.js';
 import { stoppedHandlerNote, stoppedHandlerReasons, successorReason } from './stopped-handler-reasons.js';
 import { suspensionReasons } from './suspension-reasons.js';
-import { turnReason } from './turn-reason.js';
+import { callerReason, turnReason } from './turn-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
 import { valueStoreNote, valueStoreReasons, valueStoreWaitReason } from './value-store-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
@@ -150,6 +150,7 @@ function pendingReasonsOf(
 function waiting(view: JobsView, job: JobRecord): PendingReason {
   const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts } = job;
   if (waitReason === 'overlap') return turnReason(view, job);
+  if (waitReason === 'caller') return callerReason(job);
   if (waitReason === 'stoppedHandler') return successorReason(view, job);
   if (waitReason === 'stepFull') return stepFullReason(job);
   if (waitReason === 'snooze') return snoozeReason(job);

@@ -16,6 +16,17 @@ export function turnReason(view: JobsView, job: JobRecord): PendingReason {
   };
 }
 
+/** Explains why a called job waits after it was retried with its caller. */
+export function callerReason({ calledBy }: JobRecord): PendingReason {
+  const callerId = calledBy?.place?.parent ?? calledBy?.jobId;
+  return {
+    code: 'overlap',
+    message: `it was retried with ${callerId}, and starts when its caller does`,
+    remedy: `wait, or see what holds that: synod job explain ${callerId}`,
+    untilMs: undefined,
+  };
+}
+
 function remedyOf(view: JobsView, job: JobRecord, scheduleId: string, [firstId]: readonly string[]): string {
   const remedy = ownRemedyOf(job);
   const first = firstId === undefined ? undefined : view.job(firstId);

@@ -1200,6 +1200,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "ValueStoreStatus.values",
   "ValueStoreStatus.warnings",
   "WaitReason.WAIT_REASON_CALL",
+  "WaitReason.WAIT_REASON_CALLER",
   "WaitReason.WAIT_REASON_MESSAGE",
   "WaitReason.WAIT_REASON_SCHEDULE_RUN",
   "WaitReason.WAIT_REASON_SELECT",

@@ -419,6 +419,7 @@ export const comments: Readonly<Record<string, string>> = {
   "WaitReason.WAIT_REASON_STOPPED_HANDLER": "The job undoes or replaces a handler that was told to stop, and is still running.",
   "WaitReason.WAIT_REASON_SELECT": "The job's handler waits for the first of some calls, messages and signals.",
   "WaitReason.WAIT_REASON_STEP_FULL": "The job is an item that waits for a place under its step's max_running. Such a wait has no known end time.",
+  "WaitReason.WAIT_REASON_CALLER": "The job was retried with its caller, which waits for its turn or its unique key. Such a wait has no known end time.",
   "JobState": "The state of a job. SUCCEEDED, FAILED, CANCELLED and EXPIRED are final.",
   "AttemptState": "The state of an attempt.",
   "AttemptState.ATTEMPT_STATE_SNOOZED": "The attempt put its job back to run again later. It counts neither as a failure nor as a loss.",

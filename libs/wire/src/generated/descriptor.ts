@@ -2839,7 +2839,8 @@ const schema: unknown = {
                 "WAIT_REASON_VALUE_STORE": 180,
                 "WAIT_REASON_STOPPED_HANDLER": 410,
                 "WAIT_REASON_SELECT": 490,
-                "WAIT_REASON_STEP_FULL": 560
+                "WAIT_REASON_STEP_FULL": 560,
+                "WAIT_REASON_CALLER": 570
               }
             },
             "JobState": {

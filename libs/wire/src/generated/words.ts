@@ -93,6 +93,7 @@ export const ENUM_NAMES = {
     stoppedHandler: 'WAIT_REASON_STOPPED_HANDLER',
     select: 'WAIT_REASON_SELECT',
     stepFull: 'WAIT_REASON_STEP_FULL',
+    caller: 'WAIT_REASON_CALLER',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',

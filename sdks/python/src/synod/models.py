@@ -220,7 +220,7 @@ AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded"
 loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore", "stoppedHandler", "select", "stepFull"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore", "stoppedHandler", "select", "stepFull", "caller"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
@@ -237,7 +237,9 @@ no known end time.
 - `stoppedHandler`: The job undoes or replaces a handler that was told to stop, and is still running.
 - `select`: The job's handler waits for the first of some calls, messages and signals.
 - `stepFull`: The job is an item that waits for a place under its step's max_running. Such a wait has
-no known end time."""
+no known end time.
+- `caller`: The job was retried with its caller, which waits for its turn or its unique key. Such a
+wait has no known end time."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]

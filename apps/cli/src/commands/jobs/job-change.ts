@@ -98,6 +98,7 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     if (before.waitReason === 'overlap' && waits === undefined) {
       session.note(`job ${jobId} starts beside the other runs of its schedule`);
     }
+    if (before.waitReason === 'caller') session.note(`job ${jobId} starts before its caller, which still waits`);
     const { journal, abandonedBy } = result;
     await session.show(
       { jobId, ...(journal && { journal }), ...(abandonedBy && { abandonedBy }) },

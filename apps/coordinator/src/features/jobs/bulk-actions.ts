@@ -173,6 +173,7 @@ export function bulkRpcs(modules: BulkModules) {
           refusal(job) {
             // A filter for waiting jobs would otherwise start all runs of a backfill at once.
             if (job.waitReason === 'overlap') return 'it waits for its turn in its schedule: see synod job explain';
+            if (job.waitReason === 'caller') return 'it waits for its caller: see synod job explain';
             const { bundles, values } = modules.view;
             const refusal =
               refusalToEndWait(job) ?? bundles.refusalOfRetry(job.spec) ?? values.refusalOfRetry(job.spec);

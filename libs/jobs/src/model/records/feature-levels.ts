@@ -597,6 +597,9 @@ export const DESCRIPTIONS_LEVEL = 19;
 /** The feature level from which a retried run waits for its turn in its schedule before it cleans up. */
 export const CLEAN_UP_TURNS_LEVEL = 19;
 
+/** The feature level from which retried called jobs wait while their caller awaits its turn or its unique key. */
+export const HELD_CALLS_LEVEL = 19;
+
 /**
  * The lowest feature level at which a coordinator serves, which is that of version 0.8. Below it, a coordinator only
  * replays the log, replicates it and raises the level.

@@ -28,7 +28,7 @@ ENUMS: dict[str, list[str]] = {
     "TokenRole": ["reader", "submitter", "worker", "operator", "admin", "runner"],
     "SsoUsers": ["people", "programs"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
-    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore", "stoppedHandler", "select", "stepFull"],
+    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore", "stoppedHandler", "select", "stepFull", "caller"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
     "JournalEntryKind": ["step", "sleep", "signal", "call", "callAll", "receive", "start", "select", "cancelCall"],
     "JournalEntryState": ["waiting", "succeeded", "failed", "interrupted", "kept"],

@@ -4,7 +4,7 @@ import { MAX_CALL_DEPTH } from '../../../model/records/journals/call-limits.js';
 import { FINAL_JOB_STATES } from '../../../model/records/jobs/job.js';
 import { entryBytes } from '../../../model/records/journals/journal-sizes.js';
 import { awaitedEntry } from '../../../model/records/journals/journal.js';
-import type { JournalEntry } from '../../../model/records/journals/journal.js';
+import type { CalledBy, JournalEntry } from '../../../model/records/journals/journal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { CalledCharges } from '../../../model/tables/backlog/called-charges.js';
 import { isLeftToSweep } from './cancel-called-jobs.js';
@@ -21,6 +21,7 @@ import { isCancelledOrCleaningUp } from '../../../model/records/jobs/phase.js';
  * - C3: No job outlives its caller. An unfinished called job is awaited, is being cancelled, or was retried by hand.
  * - C4: Calls stay within their limits on jobs, depth and bytes.
  * - C5: The unfinished called jobs are counted by their depth.
+ * - C6: A job that waits for its caller will be released or cancelled.
  */
 export function checkCalls(state: JobsState): void {
   const counted = new CalledCharges();
@@ -32,12 +33,20 @@ export function checkCalls(state: JobsState): void {
     const isEnding = isCancelledOrCleaningUp(job) || isLeftToSweep(state, job);
     const isWanted = job.retriedAtMs > 0 || awaits(state.jobs.peek(job.calledBy.jobId), job);
     assert(isEnding || isWanted, 'C3 no job outlives its caller', () => job.jobId);
+    if (job.waitReason === 'caller') checkHeldJob(state, job, job.calledBy);
   }
   for (let depth = 1; depth <= MAX_CALL_DEPTH; depth += 1) {
     const found = state.backlog.called.at(depth);
     const { jobs, bytes } = counted.at(depth);
     assert(found.jobs === jobs && found.bytes === bytes, 'C5 called jobs are counted by their depth', () => `${depth}`);
   }
+}
+
+/** The caller of a workflow's held job may have no job yet. The workflow cancels what is unclaimed at its end. */
+function checkHeldJob(state: JobsState, job: JobEntry, { jobId, place }: CalledBy): void {
+  const caller = state.jobs.peek(place?.parent ?? jobId);
+  const mayRelease = place === undefined ? caller?.state === 'waiting' : caller && !FINAL_JOB_STATES.has(caller.state);
+  assert(mayRelease || state.sweeps.size > 0, 'C6 a held job has a caller that will release it', () => job.jobId);
 }
 
 function checkCaller(state: JobsState, job: JobEntry): void {

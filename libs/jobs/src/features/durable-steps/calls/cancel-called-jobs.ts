@@ -15,6 +15,7 @@ import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { isInRange, joinRanges } from '../../../model/storage/job-range.js';
 import { saveProgress, sliceSize } from '../../../services/sweeps/progress.js';
 import { callWorkOf } from './call-work.js';
+import { releaseForCleanUp } from './held-jobs.js';
 import { isAwaited } from './record-outcomes.js';
 import { budgetFor } from '../../../model/entry-budget.js';
 import { isCleaningUp } from '../../../model/records/jobs/phase.js';
@@ -115,6 +116,7 @@ function cancel(state: JobsState, entry: EntryContext, job: JobEntry, withoutGra
   const caller = state.featureLevel >= JOURNALS_V2_LEVEL ? state.jobs.find(jobId) : undefined;
   const cause = caller === undefined || FINAL_JOB_STATES.has(caller.state) ? 'has ended' : 'no longer waits for it';
   cancelUnfinished(state, entry, job, `its caller ${jobId} ${cause}`, withoutGrace);
+  releaseForCleanUp(state, entry, job);
 }
 
 function sweepName(callerId: JobId, slot: number): string {

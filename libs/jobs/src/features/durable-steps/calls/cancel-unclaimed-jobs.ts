@@ -1,4 +1,4 @@
-// The retry of a workflow or array restarts called jobs at once, but creates their callers' new jobs only in turn. If
+// The retry of a workflow or array reopens called jobs at once, but creates their callers' new jobs only in turn. If
 // the workflow or array finishes before that, nobody claims those called jobs, and they are cancelled.
 import { cancelUnfinished } from '../../../life-cycle/cancel.js';
 import { budgetFor, budgetFromLevel14 } from '../../../model/entry-budget.js';
@@ -13,6 +13,7 @@ import type { JobRange, Sweep } from '../../../model/records/jobs/sweep.js';
 import type { ChildrenEntry } from '../../../model/storage/children-entry.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { saveProgress, sliceSize } from '../../../services/sweeps/progress.js';
+import { releaseForCleanUp } from './held-jobs.js';
 import { findJobAt, findKeptJournal } from './kept-calls.js';
 
 /** Cancels the unclaimed jobs of a finished parent. Those that exceed the log entry's budget are left to sweeps. */
@@ -74,4 +75,5 @@ function cancelIfRetried(state: JobsState, entry: EntryContext, job: JobEntry): 
   if (job.retriedAtMs === 0 || FINAL_JOB_STATES.has(job.state)) return;
   entry.subject = job;
   cancelUnfinished(state, entry, job, 'the workflow or array of its caller has ended', false);
+  releaseForCleanUp(state, entry, job);
 }

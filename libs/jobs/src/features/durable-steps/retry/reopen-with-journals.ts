@@ -4,10 +4,12 @@ import { replaceJournal } from '../../../life-cycle/replace-journal.js';
 import { joinKey, openKeyForRetry } from '../../../life-cycle/shared-keys.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
+import { HELD_CALLS_LEVEL } from '../../../model/records/feature-levels.js';
 import { journalForRetry } from '../../../model/records/journals/inferred-catches.js';
 import type { JobRecord } from '../../../model/records/jobs/job.js';
 import { isEmptyJournal } from '../../../model/records/journals/journal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
+import { holdsCalledJobs } from '../calls/held-jobs.js';
 import { awaitRetriedJob } from '../calls/record-outcomes.js';
 import { withCalledJobs } from './called-jobs.js';
 import { carryJournals } from './carry-journals.js';
@@ -17,6 +19,7 @@ import { hasHandlers } from './has-handlers.js';
 import type { PreparedRetry } from './prepare-retry.js';
 import { retryStamp } from '../retry-stamp.js';
 import { reopenJob } from '../../../life-cycle/reopen-job.js';
+import type { Reopening } from '../../../life-cycle/reopen-job.js';
 
 /** Reopens a finished job with what the retry keeps of its journals, and the called jobs that run again with it. */
 export function reopenWithJournals(
@@ -32,7 +35,8 @@ export function reopenWithJournals(
   reopenOne(state, entry, job, { ...choices, stamp, calledJobs });
   if (isKeyTaken) joinKey(state, entry, job);
   awaitRetriedJob(state, job);
-  for (const record of retried) reopenOne(state, entry, bringBack(state, record), { stamp, calledJobs });
+  const awaitsCaller = state.featureLevel >= HELD_CALLS_LEVEL && holdsCalledJobs(job);
+  for (const record of retried) reopenOne(state, entry, bringBack(state, record), { stamp, calledJobs, awaitsCaller });
 }
 
 function bringBack(state: JobsState, record: JobRecord): JobEntry {
@@ -42,7 +46,7 @@ function bringBack(state: JobsState, record: JobRecord): JobEntry {
   return job;
 }
 
-function reopenOne(state: JobsState, entry: EntryContext, job: JobEntry, retry: JournalRetry): void {
+function reopenOne(state: JobsState, entry: EntryContext, job: JobEntry, retry: JournalRetry & Reopening): void {
   const { parts } = job;
   const before = journalForRetry(job, state.featureLevel);
   const hadSucceeded = job.state === 'succeeded';

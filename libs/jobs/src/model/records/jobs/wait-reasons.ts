@@ -17,6 +17,7 @@ export const waitReason = word(
   'stoppedHandler',
   'select',
   'stepFull',
+  'caller',
 );
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
@@ -47,6 +48,7 @@ const WAITS: Readonly<Record<WaitReason, WaitProperties>> = {
   scheduleRun: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   sleep: { endTime: 'always', canExpire: false, outlastsNewDelay: false, waitsOnlyForKey: false },
   call: { endTime: 'never', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
+  caller: { endTime: 'never', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   message: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   select: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   stepBackOff: { endTime: 'always', canExpire: false, outlastsNewDelay: false, waitsOnlyForKey: false },

@@ -352,6 +352,12 @@ export class JobTable {
     this.move(job, 'waiting');
   }
 
+  /** Makes a retried called job wait until its caller may go on. */
+  waitForCaller(job: JobEntry): void {
+    job.waitReason = 'caller';
+    this.move(job, 'waiting');
+  }
+
   /** Makes the job wait until the stopped handlers that it follows have returned, or until `untilMs`. */
   waitForStoppedHandlers(job: JobEntry, untilMs: number): void {
     if (job.journal?.waitsFor !== undefined) job.journal = withoutWaitsFor(job.journal);

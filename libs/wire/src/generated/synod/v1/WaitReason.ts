@@ -17,6 +17,7 @@ export const WaitReason = {
   WAIT_REASON_STOPPED_HANDLER: 'WAIT_REASON_STOPPED_HANDLER',
   WAIT_REASON_SELECT: 'WAIT_REASON_SELECT',
   WAIT_REASON_STEP_FULL: 'WAIT_REASON_STEP_FULL',
+  WAIT_REASON_CALLER: 'WAIT_REASON_CALLER',
 } as const;
 
 export type WaitReason =
@@ -52,5 +53,7 @@ export type WaitReason =
   | 490
   | 'WAIT_REASON_STEP_FULL'
   | 560
+  | 'WAIT_REASON_CALLER'
+  | 570
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]
