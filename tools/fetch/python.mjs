@@ -22,8 +22,11 @@ const PRINT_SITE_PACKAGES = 'import sysconfig; print(sysconfig.get_path("purelib
 /** Many images turn off Python's cache of bytecode. Every process that a test starts would then compile its libraries. */
 export const CACHED_BYTECODE = { PYTHONDONTWRITEBYTECODE: '' };
 
-/** pytest's arguments for a run in several processes. Each process starts clusters of its own, so at most four processes run. */
-export const PARALLEL_PYTEST = [`--numprocesses=${Math.min(4, availableParallelism() + 1)}`, '--dist=worksteal'];
+/**
+ * pytest's arguments for a run in several processes. Each process starts clusters of its own, so at most four processes
+ * run. A file's tests stay in one process, so that its fixtures are set up only once.
+ */
+export const PARALLEL_PYTEST = [`--numprocesses=${Math.min(4, availableParallelism() + 1)}`, '--dist=loadfile'];
 
 /** Creates the virtual environments, unless they are cached. Returns `{ path }`, or `{ reason }` if that fails. */
 export function findPython() {

@@ -25,9 +25,14 @@ WITHOUT_LINUX = {"SYNOD_TEST_SYSTEM": "posix", "PYTHONPATH": str(Path(__file__).
 
 def until(condition: Callable[[], object]) -> None:
     deadline = time.monotonic() + HANG_LIMIT.total_seconds()
-    while not condition():
-        assert time.monotonic() < deadline, "the condition never became true"
-        time.sleep(0.02)
+    while True:
+        polled_at = time.monotonic()
+        if condition():
+            return
+        now = time.monotonic()
+        assert now < deadline, "the condition never became true"
+        # A slow poll indicates a busy machine, which is then polled less often.
+        time.sleep(min(0.3, max(0.02, 4 * (now - polled_at))))
 
 
 def await_leader(client: synod.Client) -> str:

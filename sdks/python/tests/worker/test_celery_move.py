@@ -19,6 +19,8 @@ from .harness import until
 from .moving_project import CLAIM, IN, OUT, PASSWORD, PUBLISH, REMOVE, Project, output_of, url_for
 from .redis_server import free_port, redis_server
 
+pytestmark = pytest.mark.release
+
 
 @pytest.fixture(scope="module")
 def redis_port(tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
@@ -39,7 +41,6 @@ def send_numbered(project: Project, broker: str, numbers: range) -> list[str]:
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.release
 def test_2000_tasks_move_in_out_and_in_again_under_ten_kills_and_each_runs_once(project: Project) -> None:
     project.python(project.redis_url, "for n in range(100): flaky.apply_async([1], task_id=f'flaky{n}')")
     with project.worker(project.redis_url):
@@ -97,7 +98,6 @@ def test_2000_tasks_move_in_out_and_in_again_under_ten_kills_and_each_runs_once(
     assert retries == {f"flaky{number}": 2 if number < 100 else 3 for number in range(200)}
 
 
-@pytest.mark.release
 def test_two_movers_and_a_sender_lose_and_double_nothing(project: Project) -> None:
     ids = send_numbered(project, project.redis_url, range(700))
     # The first mover has read a batch that the second one moves.

@@ -44,7 +44,7 @@ export const FOLLOWED = {
     'docs/using/arrays.md',
   ],
   'containers/jobs.spec.ts': ['docs/using/containers.md'],
-  'manual/airflow.spec.ts': ['examples/uv-and-dbt/README.md'],
+  'manual/airflow.release.spec.ts': ['examples/uv-and-dbt/README.md'],
   'manual/pipelines-example.release.spec.ts': ['examples/pipelines/README.md'],
   'manual/pipeline.release.spec.ts': ['docs/using/pipeline.md'],
   'manual/troubleshooting.release.spec.ts': ['docs/operating/troubleshooting.md'],

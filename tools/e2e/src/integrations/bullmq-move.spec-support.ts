@@ -19,11 +19,12 @@ export interface Suite {
   readonly open: <Closable extends { close(): Promise<void> }>(closable: Closable) => Closable;
 }
 
-/** One move of many jobs. The mover is killed at each of the points, and then runs to its end. The last move is to Synod. */
-export interface KilledMove {
-  readonly flag: '--from' | '--to';
-  readonly killPoints: readonly string[];
-}
+/** Moves of many jobs. The mover is killed at each of a move's points, and then runs to its end. */
+const KILLED_MOVES = [
+  { flag: '--from', killPoints: ['batchStarted:2', 'batchEnding:2', 'submitBatch:4', 'submitBatch:1'] },
+  { flag: '--to', killPoints: ['batchStarted:2', 'bulkCancel:2', 'batchEnding:2'] },
+  { flag: '--from', killPoints: ['batchEnding:1', 'batchStarted:2', 'cancel:1'] },
+];
 
 type Side = 'redis' | 'synod';
 
@@ -34,7 +35,7 @@ const WAITING = ['waiting', 'prioritized', 'delayed'] as const;
 const describeWithRedis = 'path' in findServer('redis-server') ? describe : describe.skip;
 
 /** Declares the tests of `moveJobs` and `synod-move`. */
-export function testMove(suite: Suite, killedMoves: readonly KilledMove[]): void {
+export function testMove(suite: Suite): void {
   describeWithRedis('moving waiting jobs between Redis and Synod', () => {
     let server: RealServer;
     let url: string;
@@ -149,7 +150,7 @@ export function testMove(suite: Suite, killedMoves: readonly KilledMove[]): void
       await flows.add({ name: 'parent', queueName: name, opts: { jobId: 'parent' }, children });
 
       const NODE_OPTIONS = `--require ${join(ROOT, 'tools/e2e/src/harness/killed-mover.cjs')}`;
-      for (const { flag, killPoints } of killedMoves) {
+      for (const { flag, killPoints } of KILLED_MOVES) {
         for (const KILL_AT of killPoints) {
           expect(await command([flag, url, name], { NODE_OPTIONS, KILL_AT })).toMatchObject({ signal: 'SIGKILL' });
         }

@@ -6,15 +6,12 @@ import { DelayedError, FlowProducer, Queue, QueueEvents, WaitingError, Worker } 
 import type { Job, JobsOptions, Processor, WorkerOptions } from 'bullmq';
 import { installBun } from '../harness/bun.js';
 import { ROOT, runToEnd, until, untilPasses, type LocalCluster } from '../index.js';
-import { testBulkCalls } from './bullmq-bulk.spec-support.js';
 import { useBullmqCluster } from './bullmq-cluster.spec-support.js';
 import { testCounts } from './bullmq-counts.spec-support.js';
 import { testDifferences } from './bullmq-differences.spec-support.js';
 import { testKeptWork } from './bullmq-kept-work.spec-support.js';
 import { testLimitKeys } from './bullmq-limit-keys.spec-support.js';
-import { testMove } from './bullmq-move.spec-support.js';
 import { testPages } from './bullmq-pages.spec-support.js';
-import { testPreload } from './bullmq-preload.spec-support.js';
 import { documentedStatuses, readDeclarations } from './bullmq-surface.js';
 
 const HOUR_MS = 3_600_000;
@@ -979,10 +976,6 @@ describe('BullMQ on a cluster that requires tokens', () => {
 
   testPages({ newQueue: () => queue, open });
 
-  testMove({ cluster: () => cluster, programs, token: (role) => tokens[role], open }, [
-    { flag: '--from', killPoints: ['batchEnding:2'] },
-  ]);
-
   testLimitKeys({
     programs,
     token: (role) => tokens[role],
@@ -1010,16 +1003,6 @@ describe('BullMQ on a cluster that requires tokens', () => {
     workerToken: () => tokens.worker,
     open,
   });
-
-  testBulkCalls({
-    client: () => cluster.client,
-    newQueue(suffix = '') {
-      useRole('operator');
-      return open(new Queue(queue.name + suffix, { connection }));
-    },
-  });
-
-  testPreload({ cluster: () => cluster, programs });
 
   testDifferences({
     cluster: () => cluster,

@@ -1,6 +1,9 @@
-import { simulateUntilAllIsReached } from '../../common/reach.spec-support.js';
 import { presetWorld } from '../presets.js';
 
+// One seed reaches most situations. prefetch.release.spec.ts runs seeds until all of them are reached.
 it('a prefetched job behaves as a waiting one, under changes of leader and with silent and lost workers', async () => {
-  await simulateUntilAllIsReached(presetWorld('prefetch'), [4, 3, 1, 6, 5, 2]);
+  const world = presetWorld('prefetch');
+  const { failure, events } = await world.simulate(world.plan(4));
+  expect(failure).toBeUndefined();
+  expect(events['prefetchedAttemptGivenBack']).toBeGreaterThan(0);
 });

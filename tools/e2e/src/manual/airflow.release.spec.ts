@@ -8,7 +8,7 @@ import { createWorkDirectory } from '../harness/work-directory.js';
 import { LocalCluster } from '../index.js';
 import { PYTHON } from './python.spec-support.js';
 
-const [PAGE] = FOLLOWED['manual/airflow.spec.ts'];
+const [PAGE] = FOLLOWED['manual/airflow.release.spec.ts'];
 
 (PYTHON ? describe : describe.skip)(`${PAGE} (needs Python)`, () => {
   let cluster: LocalCluster | undefined;
