@@ -5,8 +5,7 @@ import type { JobEntry } from '../model/storage/job-entry.js';
 import { hasChildren } from '../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../model/tables/jobs/parents.js';
 import { isBackfilled } from '../services/run-days/wait-timeouts.js';
-import { waitForDelay } from './begin-wait.js';
-import { endWait } from './end-wait.js';
+import { endWaitOrDelay } from './end-wait.js';
 import { nextInTurn, restartStartTimeout } from './turns.js';
 
 /**
@@ -39,5 +38,5 @@ export function resumeRun(state: JobsState, entry: EntryContext, run: ParentEntr
 function beginTurn(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.state === 'running' && hasChildren(job)) return resumeRun(state, entry, job);
   restartStartTimeout(job, entry.timeMs);
-  if (!waitForDelay(state, entry, job)) endWait(state, entry, job);
+  endWaitOrDelay(state, entry, job);
 }

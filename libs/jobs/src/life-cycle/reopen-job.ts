@@ -43,6 +43,7 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     dropDelay(state, entry, job);
   } else if (reopening.awaitsCaller) {
     waitForCaller(state, entry, job);
+    dropDelay(state, entry, job);
   } else {
     makeReady(state, entry, job, 'retry');
     // A retried workflow or array counts as started, so it can't wait as a pending job of its unique key does.
@@ -50,7 +51,7 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   }
 }
 
-/** A retry doesn't wait for what is left of the job's first delay, which a run would otherwise do at its turn. */
+/** A retry doesn't wait for what is left of the job's first delay, which the job would otherwise do at the end of its wait. */
 function dropDelay(state: JobsState, { timeMs }: EntryContext, job: JobEntry): void {
   if (notBeforeMs(job.terms, job.submittedAtMs) <= timeMs) return;
   const { delayMs: _, ...spec } = job.spec;

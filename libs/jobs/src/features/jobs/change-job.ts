@@ -44,7 +44,7 @@ import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { releaseUses } from '../../services/used-days/take-uses.js';
 import { clearOutput } from './clear-output.js';
 import { correctPayload, isDeadLetterWithoutValues, refuseCorrection } from './correct-payload.js';
-import { refusalToEndWait } from './unskippable-waits.js';
+import { refusalOfDelay, refusalToEndWait } from './unskippable-waits.js';
 import { refuseExpiredValues, refuseForeignValues } from '../../services/values/check-specs.js';
 import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
 import { reserveKey } from '../../life-cycle/reserved-keys.js';
@@ -216,7 +216,7 @@ export function changeJob(
     correctPayload(state, entry, job, correction);
     return changed(job);
   }
-  const unskippable = delayMs === undefined ? undefined : refusalToEndWait(job);
+  const unskippable = delayMs === undefined ? undefined : refusalOfDelay(state, job);
   if (unskippable !== undefined) return { type: 'refused', refusal: unskippable };
   if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
   const { terms: before } = job;

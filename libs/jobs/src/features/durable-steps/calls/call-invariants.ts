@@ -9,6 +9,7 @@ import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { CalledCharges } from '../../../model/tables/backlog/called-charges.js';
 import { isLeftToSweep } from './cancel-called-jobs.js';
 import { countCalledJobs } from './check-call.js';
+import { holdsCalledJobs } from './held-jobs.js';
 import { awaits } from './record-outcomes.js';
 import { journalLimits } from '../../../model/records/journals/journal-limits.js';
 import { isCancelledOrCleaningUp } from '../../../model/records/jobs/phase.js';
@@ -45,8 +46,12 @@ export function checkCalls(state: JobsState): void {
 /** The caller of a workflow's held job may have no job yet. The workflow cancels what is unclaimed at its end. */
 function checkHeldJob(state: JobsState, job: JobEntry, { jobId, place }: CalledBy): void {
   const caller = state.jobs.peek(place?.parent ?? jobId);
-  const mayRelease = place === undefined ? caller?.state === 'waiting' : caller && !FINAL_JOB_STATES.has(caller.state);
+  const mayRelease = caller && (place === undefined ? hasWaitThatEnds(caller) : !FINAL_JOB_STATES.has(caller.state));
   assert(mayRelease || state.sweeps.size > 0, 'C6 a held job has a caller that will release it', () => job.jobId);
+}
+
+function hasWaitThatEnds(job: JobEntry): boolean {
+  return job.state === 'waiting' && (holdsCalledJobs(job) || job.nextDueMs !== undefined);
 }
 
 function checkCaller(state: JobsState, job: JobEntry): void {

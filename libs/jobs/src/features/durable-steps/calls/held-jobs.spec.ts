@@ -1,8 +1,9 @@
+import type { CommandReply } from '../../../model/commands/replies.js';
 import type { JobId, JobSpec } from '../../../model/records/jobs/job.js';
 import { aScheduleSpec, aSpec } from '../../../testing/machine.spec-support.js';
 import { aStep, aWorkflow } from '../../workflows/workflows.spec-support.js';
 import { CONSUMER, ConsumerDriver, receive } from '../messages/consumers.spec-support.js';
-import { RetryDriver, step } from '../retry/journal-retry.spec-support.js';
+import { causeOf, RetryDriver, step } from '../retry/journal-retry.spec-support.js';
 import { aHandlerJob } from './calls.spec-support.js';
 
 const scheduleId = 'nightly';
@@ -41,6 +42,11 @@ function retryBehindRegularRun(run: JobId): () => void {
   const regular = triggerRun(PLAIN);
   driver.retryWith(run);
   return () => driver.attempt(regular, 'succeeded');
+}
+
+function delay(jobId: JobId, delayMs: number): CommandReply {
+  const unchanged = { ifRevision: undefined, priority: undefined, queue: undefined };
+  return driver.command({ type: 'changeJob', jobId, ...unchanged, delayMs });
 }
 
 function statuses(...jobIds: JobId[]): string[] {
@@ -102,6 +108,28 @@ it('a held job starts at once if a user retries it', () => {
   expect(statuses(run, called)).toEqual(['overlap', 'ready']);
 });
 
+it('a held job keeps a delay that it is given', () => {
+  const run = triggerRun(PLAIN);
+  const called = failCall(run, PLAIN);
+  const endRegularRun = retryBehindRegularRun(run);
+  delay(called, 60_000);
+  endRegularRun();
+  expect(statuses(run, called)).toEqual(['ready', 'delay']);
+  driver.advance(60_000);
+  expect(statuses(called)).toEqual(['ready']);
+});
+
+it('a held job waits for the delay of its caller too', () => {
+  const run = triggerRun(PLAIN);
+  const called = failCall(run, PLAIN);
+  const endRegularRun = retryBehindRegularRun(run);
+  delay(run, 60_000);
+  endRegularRun();
+  expect(statuses(run, called)).toEqual(['delay', 'caller']);
+  driver.advance(60_000);
+  expect(statuses(run, called)).toEqual(['ready', 'ready']);
+});
+
 describe('when a run that waits for its turn is cancelled', () => {
   it('a held job with nothing to undo ends at once', () => {
     const run = triggerRun(PLAIN);
@@ -123,6 +151,17 @@ describe('when a run that waits for its turn is cancelled', () => {
     expect(statuses(run, called)).toEqual(['call', 'ready']);
     driver.attempt(called, 'failed');
     expect(statuses(run, called)).toEqual(['ready', 'cancelled']);
+  });
+
+  it("the run's delay doesn't hold up the clean-ups, and a new one is refused", () => {
+    const run = triggerRun(CLEANS_UP);
+    const called = failCall(run, CLEANS_UP);
+    const endRegularRun = retryBehindRegularRun(run);
+    delay(run, 60_000);
+    driver.cancel(run);
+    expect(causeOf(delay(run, 60_000))).toBe('jobAwaitsCall');
+    endRegularRun();
+    expect(statuses(run, called)).toEqual(['call', 'ready']);
   });
 
   it.each([

@@ -1,6 +1,6 @@
 // A retried job may have to wait for its turn in its schedule, or for its unique key. The called jobs that are retried
 // with it are then held, with the wait reason `caller`, so that they don't work beside the job that has that turn or key.
-import { endWait } from '../../../life-cycle/end-wait.js';
+import { endWaitOrDelay } from '../../../life-cycle/end-wait.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { findEntry } from '../../../model/records/journals/journal.js';
@@ -34,5 +34,5 @@ export function holdsCalledJobs({ waitReason }: JobEntry): boolean {
 
 function release(state: JobsState, entry: EntryContext, job: JobEntry): void {
   entry.subject = job;
-  endWait(state, entry, job);
+  endWaitOrDelay(state, entry, job);
 }
