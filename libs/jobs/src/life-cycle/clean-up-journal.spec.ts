@@ -125,6 +125,8 @@ describe('the called jobs of a job that cleans up', () => {
     driver.attempt(first.jobId, 'failed');
     const successor = driver.startCaller(consumer);
     expect(causeOf(driver.retry(first.jobId))).toBe('accepted');
+    // A retry of the called job itself starts it before its caller has the key.
+    driver.retry(called);
     driver.assign(called, 'w');
     driver.cancel(first.jobId);
     expect(driver.job(first.jobId).waitReason).toBe('uniqueKey');
