@@ -36,7 +36,7 @@ export const LONE_JOB_MUTANTS = [
     title: 'a new job takes the place in its queue from an older job that needs another worker',
     quietBecause: 'no other job is ready',
     edits: [edit(RULES, 'other.queue === job.terms.queue || ', '')],
-    ...IN_MODEL,
+    ...IN_STATE,
   }),
   mutant({
     id: 'p29-passes-job-for-its-worker',
