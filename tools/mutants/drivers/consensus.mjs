@@ -3,18 +3,11 @@
 import { Checker } from '../../simulator/src/consensus/cluster/checker.ts';
 import { DurabilityChecker } from '../../simulator/src/consensus/cluster/durability.ts';
 import { consensusWorld } from '../../simulator/src/consensus/world.ts';
-import { runSeeds } from './run-seeds.mjs';
+import { disableMethods, runSeeds } from './run-seeds.mjs';
 
 function disableInternalChecks() {
   disableMethods(Checker, ['onSend', 'onApply', 'onInstalled']);
   disableMethods(DurabilityChecker, ['onCheckpoint', 'onTrim', 'expectGoodCopies']);
-}
-
-function disableMethods({ name, prototype }, methods) {
-  for (const method of methods) {
-    if (typeof prototype[method] !== 'function') throw new Error(`${name} of the simulator has no ${method}`);
-    prototype[method] = () => undefined;
-  }
 }
 
 void runSeeds(consensusWorld(), disableInternalChecks);

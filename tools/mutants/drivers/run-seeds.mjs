@@ -19,3 +19,11 @@ export async function runSeeds(world, disableInternalChecks = () => undefined) {
     if (failure !== undefined) break;
   }
 }
+
+/** Makes these methods of a checker's class do nothing. */
+export function disableMethods({ name, prototype }, methods) {
+  for (const method of methods) {
+    if (typeof prototype[method] !== 'function') throw new Error(`${name} of the simulator has no ${method}`);
+    prototype[method] = () => undefined;
+  }
+}

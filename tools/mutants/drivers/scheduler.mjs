@@ -1,6 +1,12 @@
 // The entry point with which mutation testing simulates one of the scheduler's worlds. It is bundled with one deliberate
 // bug inserted, and with the world's name in place of `process.env.WORLD`.
+import { WriteIdentityChecker } from '../../simulator/src/checkers/keys/writes.ts';
 import { worldOf } from '../../simulator/src/worlds.ts';
-import { runSeeds } from './run-seeds.mjs';
+import { disableMethods, runSeeds } from './run-seeds.mjs';
 
-void runSeeds(worldOf(process.env.WORLD));
+/** This checker reads the tries of a write in the log, which no client can see. */
+function disableInternalChecks() {
+  disableMethods(WriteIdentityChecker, ['learnCommand']);
+}
+
+void runSeeds(worldOf(process.env.WORLD), disableInternalChecks);
