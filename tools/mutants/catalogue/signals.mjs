@@ -35,7 +35,8 @@ export const SIGNAL_MUTANTS = [
     title: 'a request that is sent again after a retry signals the new run',
     quietBecause: 'no request is repeated',
     edits: [edit(jobs('features/signals/signal-job.ts'), 'signalKeys.includes(key)', 'false')],
-    dies: [SIGNALS, UNIT],
+    // From feature level 19, at which the simulator runs, the outermost job remembers the key too.
+    dies: [UNIT],
     quiet,
   }),
   mutant({

@@ -198,6 +198,17 @@ describe('a retry', () => {
     expect(driver.signal(jobId, 1, { key: 'second' })).toBe('delivered');
   });
 
+  it('ignores a resent request that was first accepted at feature level 18', () => {
+    driver = new SignalDriver({}, 18);
+    const jobId = driver.awaitingApproval();
+    driver.signal(jobId, 1, { key: 'first' });
+    driver.run(jobId, 2, 'failed');
+    driver.raiseLevel();
+    driver.rerun(jobId, 1);
+    expect(driver.signal(jobId, 1, { key: 'first' })).toBe('repeated');
+    expect(driver.awaiting()).toEqual([`${jobId}.approve`]);
+  });
+
   it('ignores a resent request for a wait that was a command before a correction', () => {
     const jobId = driver.submitOne(aWorkflow(aStep('approve'), aStep('apply', { approve: 'succeeded' })));
     driver.run(jobId, 0, 'failed');
