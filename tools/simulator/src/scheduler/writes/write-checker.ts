@@ -196,9 +196,9 @@ function isRepeatedBy(first: Effect, second: Effect): boolean {
   return first.subjects.some((subject) => second.subjects.includes(subject));
 }
 
-/** Warnings are worked out again for a repeat, and `replayed` says that it is one. */
+/** Warnings and a schedule's next times are worked out again for a repeat, and `replayed` says that it is one. */
 function withoutNotes(field: string, value: unknown): unknown {
-  return field === 'warnings' || field === 'replayed' ? undefined : value;
+  return field === 'warnings' || field === 'nextTimes' || field === 'replayed' ? undefined : value;
 }
 
 function check(condition: boolean, rule: string, { number, effects, answeredTry }: Call, detail = ''): void {
