@@ -135,7 +135,9 @@ export class PollChecker implements LogChecker {
 
   private endPoll(poll: Poll, { jobId, state }: EventOf<'jobFinished'>): void {
     this.polls.delete(jobId);
-    expectThat(poll.must !== 'goOn' || this.jobs.get(jobId).isCancelled, RULES.retries, `${jobId} is ${state}`);
+    // A pod can fail before its command starts. A poll that has never answered may so still expire.
+    const mayEnd = this.jobs.get(jobId).isCancelled || (state === 'expired' && poll.deadlineMs === undefined);
+    expectThat(poll.must !== 'goOn' || mayEnd, RULES.retries, `${jobId} is ${state}`);
     expectThat(poll.must !== 'fail' || state === 'failed', RULES.timeout, `${jobId} is ${state}`);
     if (poll.must === 'fail') this.count('pollTimedOut');
     if (state === 'succeeded' && poll.deadlineMs !== undefined) this.count('pollSucceededAfterNotYet');
