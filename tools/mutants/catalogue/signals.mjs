@@ -35,7 +35,7 @@ export const SIGNAL_MUTANTS = [
     title: 'a request that is sent again after a retry signals the new run',
     quietBecause: 'no request is repeated',
     edits: [edit(jobs('features/signals/signal-job.ts'), 'signalKeys.includes(key)', 'false')],
-    // From feature level 19, at which the simulator runs, the outermost job remembers the key too.
+    // The simulator misses this bug: it runs at feature level 19, where the workflow also stores the signal's key.
     dies: [UNIT],
     quiet,
   }),

@@ -4,7 +4,7 @@ import { WriteIdentityChecker } from '../../simulator/src/checkers/keys/writes.t
 import { worldOf } from '../../simulator/src/worlds.ts';
 import { disableMethods, runSeeds } from './run-seeds.mjs';
 
-/** This checker reads the tries of a write in the log, which no client can see. */
+/** Turns off the checker that reads a write's tries from the log, because an ordinary test can't see them. */
 function disableInternalChecks() {
   disableMethods(WriteIdentityChecker, ['learnCommand']);
 }

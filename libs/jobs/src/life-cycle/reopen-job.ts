@@ -51,7 +51,7 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   }
 }
 
-/** A retry doesn't wait for what is left of the job's first delay, which the job would otherwise do at the end of its wait. */
+/** Removes what is left of the job's original delay, so that a retried job starts as soon as its turn or caller allows. */
 function dropDelay(state: JobsState, { timeMs }: EntryContext, job: JobEntry): void {
   if (notBeforeMs(job.terms, job.submittedAtMs) <= timeMs) return;
   const { delayMs: _, ...spec } = job.spec;

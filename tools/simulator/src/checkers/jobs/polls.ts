@@ -135,7 +135,7 @@ export class PollChecker implements LogChecker {
 
   private endPoll(poll: Poll, { jobId, state }: EventOf<'jobFinished'>): void {
     this.polls.delete(jobId);
-    // A pod can fail before its command starts. A poll that has never answered may so still expire.
+    // An attempt fails if its pod doesn't start. The job has then never run, so it can still expire.
     const mayEnd = this.jobs.get(jobId).isCancelled || (state === 'expired' && poll.deadlineMs === undefined);
     expectThat(poll.must !== 'goOn' || mayEnd, RULES.retries, `${jobId} is ${state}`);
     expectThat(poll.must !== 'fail' || state === 'failed', RULES.timeout, `${jobId} is ${state}`);

@@ -196,7 +196,7 @@ function isRepeatedBy(first: Effect, second: Effect): boolean {
   return first.subjects.some((subject) => second.subjects.includes(subject));
 }
 
-/** Warnings and a schedule's next times are worked out again for a repeat, and `replayed` says that it is one. */
+/** Omits the fields that may differ in the answer to a repeated write: its mark `replayed`, and those computed again. */
 function withoutNotes(field: string, value: unknown): unknown {
   return field === 'warnings' || field === 'nextTimes' || field === 'replayed' ? undefined : value;
 }

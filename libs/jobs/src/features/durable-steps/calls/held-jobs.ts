@@ -17,7 +17,7 @@ export function releaseHeldJobs(state: JobsState, entry: EntryContext, caller: J
   }
 }
 
-/** Lets a cancelled job that is held clean up now, unless its caller will release it later. */
+/** Releases a held job that was cancelled, so that it can clean up. It stays held if its caller will release it later. */
 export function releaseForCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.waitReason === 'caller' && !isHeldByCaller(state, job)) release(state, entry, job);
 }
