@@ -1,7 +1,10 @@
 import json
 import os
 import shlex
+import sys
+from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -21,6 +24,20 @@ def anyio_backend() -> str:
 @pytest.fixture(autouse=True)
 def _forget_warnings() -> None:
     forget_warnings()
+
+
+def _celery_applications() -> set[Any]:
+    state = sys.modules.get("celery._state")
+    return set(state._get_active_apps()) if state else set()
+
+
+@pytest.fixture(autouse=True)
+def _close_celery_applications() -> Iterator[None]:
+    """The transport reads the settings of all open applications, so a test's own would affect later tests."""
+    earlier = _celery_applications()
+    yield
+    for app in _celery_applications() - earlier:
+        app.close()
 
 
 @pytest.fixture
