@@ -4,6 +4,7 @@ import { createServer as createWebServer } from 'node:http';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { createServer as createTlsServer } from 'node:tls';
 import {
   acceptStream,
@@ -216,12 +217,16 @@ describe('when no coordinator is reachable, one line gives the cause and advice,
    * commands, because a single server would be too slow to accept all the connections.
    */
   const unexpectedMessages = async ({ at, says, env }: Fault, commands: readonly string[]) => {
-    const servers: (Promise<string> | string)[] = [];
-    const results = commands.map(async (command, index) => {
-      const address = await (servers[Math.floor(index / 8)] ??= at());
-      const text = await errorLineOf(commandLine(command), { ...env?.(), SYNOD_ADDRESS: address });
-      return { command, text, wanted: says(address.split(',')[0] ?? '') };
-    });
+    const results = [];
+    let address = '';
+    for (const [index, command] of commands.entries()) {
+      if (index % 8 === 0) address = await at();
+      const wanted = says(address.split(',')[0] ?? '');
+      const line = errorLineOf(commandLine(command), { ...env?.(), SYNOD_ADDRESS: address });
+      results.push(line.then((text) => ({ command, text, wanted })));
+      // Starting all commands in one turn would block the event loop until their connections time out.
+      await setImmediate();
+    }
     return (await Promise.all(results)).filter(({ text, wanted }) => !text.includes(wanted));
   };
 
