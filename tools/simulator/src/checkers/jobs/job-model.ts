@@ -30,6 +30,8 @@ export interface KnownJob {
   /** It is `ready` for a workflow or an array that runs, because no event reports their start. */
   state: JobState;
   attempt: KnownAttempt | undefined;
+  /** Whether a worker has reported the start of any attempt. An attempt can end without one. */
+  hasStarted: boolean;
   /** How many attempts have ended. One that was given back is not among them. */
   endedAttempts: number;
   /** The next three count from the job's submission or its last manual retry. */
@@ -95,6 +97,7 @@ export class JobModel implements LogChecker {
         return this.assign(job, event, moment);
       case 'attemptStarted':
         job.state = 'running';
+        job.hasStarted = true;
         return;
       case 'attemptFinished':
         return this.endAttempt(job, event, moment);
@@ -156,6 +159,7 @@ export class JobModel implements LogChecker {
       queue: '',
       state: 'ready',
       attempt: undefined,
+      hasStarted: false,
       endedAttempts: 0,
       lostAttempts: 0,
       isCancelled: false,

@@ -135,8 +135,8 @@ export class PollChecker implements LogChecker {
 
   private endPoll(poll: Poll, { jobId, state }: EventOf<'jobFinished'>): void {
     this.polls.delete(jobId);
-    // An attempt fails if its pod doesn't start. The job has then never run, so it can still expire.
-    const mayEnd = this.jobs.get(jobId).isCancelled || (state === 'expired' && poll.deadlineMs === undefined);
+    // A job whose checks have all ended without a start can still expire. StartTimeChecker covers that.
+    const mayEnd = this.jobs.get(jobId).isCancelled || state === 'expired';
     expectThat(poll.must !== 'goOn' || mayEnd, RULES.retries, `${jobId} is ${state}`);
     expectThat(poll.must !== 'fail' || state === 'failed', RULES.timeout, `${jobId} is ${state}`);
     if (poll.must === 'fail') this.count('pollTimedOut');

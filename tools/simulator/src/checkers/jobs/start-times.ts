@@ -12,7 +12,7 @@ const RULES = {
   snooze: 'a snooze lasts its time',
   replacement: 'a replacement restarts the delay',
   maxDelay: 'a debounce ends by its maxDelay',
-  expiry: 'a job expires only if it has a deadline, and was never retried',
+  expiry: 'a job expires only if it has a deadline, has never started, and was never retried',
 } as const;
 
 interface Wait {
@@ -117,9 +117,9 @@ export class StartTimeChecker implements LogChecker {
     if (wait.rule === RULES.snooze && wait.reigns < entry.reigns) this.count('snoozeOutlivedLeader');
   }
 
-  private checkExpiry({ jobId, spec, retries }: KnownJob): void {
+  private checkExpiry({ jobId, spec, hasStarted, retries }: KnownJob): void {
     const hasDeadline = spec === undefined || (spec.scheduleToStartTimeoutMs ?? spec.expiresAtMs) !== undefined;
-    expectThat(hasDeadline && retries === 0, RULES.expiry, jobId);
+    expectThat(hasDeadline && !hasStarted && retries === 0, RULES.expiry, jobId);
     this.count('jobExpired');
   }
 }
