@@ -94,12 +94,17 @@ function printSummary(campaign: Campaign, elapsedMs: number): void {
 }
 
 async function shrinkAndSave(finding: Finding, directory: string): Promise<void> {
+  const file = join(directory, `${finding.seed}.json`);
+  const save = (script: Script) => writeFileSync(file, `${JSON.stringify(script, undefined, 2)}\n`);
+  mkdirSync(directory, { recursive: true });
+  // Shrinking can take many minutes, so the whole script is available meanwhile.
+  save(finding.script);
   print(`\n${finding.fault.kind}: in ${finding.logs} logs, first with seed ${finding.seed}`);
+  print(finding.fault.detail);
+  print(`shrinking ${file}`);
   const showsAtEnd = (await runAndCheckLastStep(finding.script))?.kind === finding.fault.kind;
   const { script, fault } = await shrink(finding, showsAtEnd ? runAndCheckLastStep : runScript);
-  const file = join(directory, `${finding.seed}.json`);
-  mkdirSync(directory, { recursive: true });
-  writeFileSync(file, `${JSON.stringify(script, undefined, 2)}\n`);
+  save(script);
   print(fault.detail);
   print(`shrunk to: ${script.steps.flatMap(({ actions }) => actions.map(({ type }) => type)).join(', ')}`);
   print(`again: npm run fuzz -- --replay ${file}`);
