@@ -17,7 +17,7 @@ Usage: npm run fuzz -- [--minutes N | --logs N] [--seed S] [--jobs N] [--crowded
   --pipelines       only logs that are mostly about schedules that wait for each other
   --against-release only logs that the last release can apply too, and its state machine must give the same results
   --all-fields      go on until every declared command and field has been accepted, and every situation has been
-                    reached, or fail after 150 logs
+                    reached, or fail after 1,000 logs
   --out DIRECTORY   where to write the shrunk script of each fault (default dist/fuzz)
   --replay FILE     run such a script
 

@@ -17,8 +17,11 @@ import type { Script } from './script.js';
 import { shrink } from './shrink.js';
 import { runLogsInThread, serveSeeds } from './threads.js';
 
-/** With `--all-fields`, logs are added up to this number while a field is missing. It usually takes about fifty. */
-const MAX_LOGS_FOR_ALL_FIELDS = 150;
+/**
+ * With `--all-fields`, logs are added up to this number while a field is missing. Several fields are accepted in only
+ * about one log of a hundred, so a few hundred logs would miss one by chance.
+ */
+const MAX_LOGS_FOR_ALL_FIELDS = 1_000;
 
 async function main(argv: readonly string[]): Promise<number> {
   let options: FuzzerArguments;
