@@ -33,7 +33,7 @@ def _celery_applications() -> set[Any]:
 
 @pytest.fixture(autouse=True)
 def _close_celery_applications() -> Iterator[None]:
-    """The transport reads the settings of all open applications, so a test's own would affect later tests."""
+    """Closes the applications that a test has created, because the transport reads the settings of all open ones."""
     earlier = _celery_applications()
     yield
     for app in _celery_applications() - earlier:

@@ -224,7 +224,7 @@ describe('when no coordinator is reachable, one line gives the cause and advice,
       const wanted = says(address.split(',')[0] ?? '');
       const line = errorLineOf(commandLine(command), { ...env?.(), SYNOD_ADDRESS: address });
       results.push(line.then((text) => ({ command, text, wanted })));
-      // Starting all commands in one turn would block the event loop until their connections time out.
+      // Yield to the event loop. Starting all commands at once would block it until their connections time out.
       await setImmediate();
     }
     return (await Promise.all(results)).filter(({ text, wanted }) => !text.includes(wanted));

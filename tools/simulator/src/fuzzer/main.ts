@@ -100,7 +100,7 @@ async function shrinkAndSave(finding: Finding, directory: string): Promise<void>
   const file = join(directory, `${finding.seed}.json`);
   const save = (script: Script) => writeFileSync(file, `${JSON.stringify(script, undefined, 2)}\n`);
   mkdirSync(directory, { recursive: true });
-  // Shrinking can take many minutes, so the whole script is available meanwhile.
+  // Save the original script first, so that it can be replayed during the minutes that shrinking takes.
   save(finding.script);
   print(`\n${finding.fault.kind}: in ${finding.logs} logs, first with seed ${finding.seed}`);
   print(finding.fault.detail);

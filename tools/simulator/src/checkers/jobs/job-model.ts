@@ -30,7 +30,7 @@ export interface KnownJob {
   /** It is `ready` for a workflow or an array that runs, because no event reports their start. */
   state: JobState;
   attempt: KnownAttempt | undefined;
-  /** Whether a worker has reported the start of any attempt. An attempt can end without one. */
+  /** Whether a worker has reported the start of any attempt. An attempt can fail before it starts. */
   hasStarted: boolean;
   /** How many attempts have ended. One that was given back is not among them. */
   endedAttempts: number;

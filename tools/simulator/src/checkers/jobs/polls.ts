@@ -135,7 +135,7 @@ export class PollChecker implements LogChecker {
 
   private endPoll(poll: Poll, { jobId, state }: EventOf<'jobFinished'>): void {
     this.polls.delete(jobId);
-    // A job whose checks have all ended without a start can still expire. StartTimeChecker covers that.
+    // A job can expire if none of its attempts has started. StartTimeChecker verifies that condition.
     const mayEnd = this.jobs.get(jobId).isCancelled || state === 'expired';
     expectThat(poll.must !== 'goOn' || mayEnd, RULES.retries, `${jobId} is ${state}`);
     expectThat(poll.must !== 'fail' || state === 'failed', RULES.timeout, `${jobId} is ${state}`);
